@@ -35,12 +35,15 @@ internal sealed record CostPart(string Id, string Title, double? Target, params 
 
     private Workload LoadWith { get; init; } = Workload.Writes;
 
-    /// <summary>Writes with a key, beside the same writes in an earlier version, or else beside writes without a key.</summary>
+    /// <summary>
+    /// Writes with a key, beside the same writes in an earlier version, or else beside writes without a key.
+    /// </summary>
     public static CostPart IdempotencyKeys(Workspace? earlier)
     {
         var part = new CostPart(
             "retries", "Writes with an idempotency key", null,
-            (workspace, prefix, with) => new AllInOne(with ? workspace : earlier ?? workspace, prefix, GatewayProcess.SignIn))
+            (workspace, prefix, with) =>
+                new AllInOne(with ? workspace : earlier ?? workspace, prefix, GatewayProcess.SignIn))
         {
             LoadWith = Workload.KeyedWrites,
         };

@@ -30,6 +30,8 @@ internal sealed record Workload(string Name, string Unit, int Operations, bool I
     /// <summary>The value that a write to Quorate, or a batch to etcd, stores.</summary>
     public string Written { get; init; } = Value;
 
-    /// <summary>Whether each request to Quorate has a new random key, as the requests of the client libraries do.</summary>
+    /// <summary>
+    /// Whether each request to Quorate has a new random key, as the requests of the client libraries do.
+    /// </summary>
     public bool HasIdempotencyKey { get; init; }
 }

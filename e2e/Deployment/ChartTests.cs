@@ -182,7 +182,8 @@ public sealed class ChartTests
         var withOrigin = await Chart.RenderAsync("gateways.origins[0]=https://old.example.org");
         Assert.Contains("AllowedOrigins=https://old.example.org,", ArgumentsOf(withOrigin), StringComparison.Ordinal);
 
-        static string ArgumentsOf(List<object> chart) => string.Join(' ', chart.Gateways().Spec.Template.Spec.Containers[0].Args);
+        static string ArgumentsOf(List<object> chart) =>
+            string.Join(' ', chart.Gateways().Spec.Template.Spec.Containers[0].Args);
     }
 
     [HelmFact]
@@ -229,7 +230,8 @@ public sealed class ChartTests
         var (chart, ports) = (await Chart.RenderAsync(), new ConcurrentDictionary<(string, int), int>());
         var node = chart.Nodes().Spec.Template;
         await using LocalPod first = Pod("quorate-0", node), second = Pod("quorate-1", node), third = Pod("quorate-2", node),
-            gateway = Pod("gateway", chart.Gateways().Spec.Template), hook = Pod("hook", chart.OfType<V1Job>().Single(job => job.Name() == "quorate-leader-last").Spec.Template);
+            gateway = Pod("gateway", chart.Gateways().Spec.Template),
+            hook = Pod("hook", chart.OfType<V1Job>().Single(job => job.Name() == "quorate-leader-last").Spec.Template);
 
         await Task.WhenAll(first.StartAsync(), gateway.StartAsync());
         await LivesUnreadyAsync("waiting for peers");

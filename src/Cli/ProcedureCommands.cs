@@ -13,7 +13,8 @@ internal static class ProcedureCommands
     private static readonly Option<string[]> Grants = Flag<string[]>(
         "--grant", "AREA:LEVEL[:PREFIX]: a permission that calls run with instead of the caller's. Repeatable. Default: keep the current grants.");
     private static readonly Option<bool> NoGrants = Flag<bool>("--no-grants", "Remove the grants, so that calls run with the caller's permissions.");
-    private static readonly Option<long?> IfVersion = Flag<long?>("--if-version", "Proceed only if this is the current version. 0: only if there is none.");
+    private static readonly Option<long?> IfVersion = Flag<long?>(
+        "--if-version", "Proceed only if this is the current version. 0: only if there is none.");
     private static readonly Option<long?> Number = Flag<long?>("--number", "Print this version instead of the current one.");
     private static readonly Option<bool> AsString = Flag<bool>("--string", "Send the arguments as a string, even if they are valid JSON.");
     private static readonly Option<bool> DryRun = Flag<bool>("--dry-run", "Show the result, reads and writes without changing anything.");

@@ -105,7 +105,8 @@ public sealed class FailoverTests
     [Theory]
     [InlineData(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum, 3)]
     [InlineData(HttpStatusCode.TooManyRequests, ErrorCodes.Overloaded, 9)]
-    public async Task Write_ThatMayHaveBeenApplied_IsRepeatedForOneMinuteOnly(HttpStatusCode status, string code, int attempts)
+    public async Task Write_ThatMayHaveBeenApplied_IsRepeatedForOneMinuteOnly(
+        HttpStatusCode status, string code, int attempts)
     {
         var gateway = new FakeBusyGateway(status, code);
         Uri[] gateways = [.. Enumerable.Repeat(new Uri("http://a"), 10)];
@@ -172,7 +173,8 @@ public sealed class FailoverTests
 
         public int Attempts { get; private set; }
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
         {
             Attempts++;
             Clock.Seconds += 25;

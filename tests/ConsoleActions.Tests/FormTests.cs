@@ -15,7 +15,8 @@ public sealed class FormTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
     [InlineData("/queues/detail?queue={0}", "queue-publish", "publish-dedup", "publish-body", "", "1")]
     [InlineData("/cache", "cache-put-open", "cache-put-key", "cache-put-ttl", "1h", "3600")]
     [InlineData("/cache", "cache-put-open", "cache-put-key", "cache-put-ttl", "9223372036854775807", "")]
-    public async Task InvalidField_DisablesItsDialog(string page, string button, string name, string field, string invalid, string valid)
+    public async Task InvalidField_DisablesItsDialog(
+        string page, string button, string name, string field, string invalid, string valid)
     {
         await Api.PutQueueAsync(Name, new());
         await OpenAsync(page.Replace("{0}", Name, StringComparison.Ordinal));
@@ -34,7 +35,8 @@ public sealed class FormTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
     public async Task RuleEdit_KeepsWhatWasNotTouched()
     {
         var rule = (await Api.ListAlertRulesAsync()).Items.First(each => each.Name == ProblemKinds.BackupOld);
-        await Api.PutAlertRuleAsync(rule.Name, new(rule.Severity, rule.Advice, 1001, rule.Expression) { KeepsGrace = true });
+        await Api.PutAlertRuleAsync(
+            rule.Name, new(rule.Severity, rule.Advice, 1001, rule.Expression) { KeepsGrace = true });
         await OpenAsync("/alerts?view=rules");
 
         ActOn(rule.Name, "rule-edit", ("rule-advice", Name));

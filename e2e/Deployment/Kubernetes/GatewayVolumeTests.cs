@@ -1,6 +1,8 @@
 namespace Quorate.EndToEnd.Deployment;
 
-/// <summary>The gateways move from the Deployment of the 0.9.0 chart to a StatefulSet. The programs stay the same.</summary>
+/// <summary>
+/// The gateways move from the Deployment of the 0.9.0 chart to a StatefulSet. The programs stay the same.
+/// </summary>
 [Trait("Category", "Extended")]
 public sealed class GatewayVolumeTests(LocalKubernetes cluster) : IClassFixture<LocalKubernetes>
 {

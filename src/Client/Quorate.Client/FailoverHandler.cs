@@ -162,7 +162,8 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
         response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout;
 
     /// <summary>The pause that an overloaded gateway asks for; null for any other response.</summary>
-    private static async ValueTask<TimeSpan?> OverloadOfAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private static async ValueTask<TimeSpan?> OverloadOfAsync(
+        HttpResponseMessage response, CancellationToken cancellation)
     {
         if (response.StatusCode != HttpStatusCode.TooManyRequests)
         {

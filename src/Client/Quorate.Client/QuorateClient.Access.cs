@@ -37,7 +37,9 @@ public sealed partial class QuorateClient
     public Task<IssueTokenResponse> IssueTokenAsync(string account, string purpose = "", TimeSpan? timeToLive = null, CancellationToken cancellation = default) =>
         PostAsync<IssueTokenResponse>($"{Routes.Account(account)}/tokens", new IssueTokenRequest(purpose, (long?)timeToLive?.TotalMilliseconds), cancellation);
 
-    /// <summary>Lets a person choose how he signs in to an account, with a link that is good once. Earlier invitations end.</summary>
+    /// <summary>
+    /// Lets a person choose how he signs in to an account, with a link that is good once. Earlier invitations end.
+    /// </summary>
     /// <exception cref="QuorateException"><c>account_not_found</c>.</exception>
     public Task<InviteResponse> InviteAsync(string account, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<InviteResponse>(Request(HttpMethod.Post, $"{Routes.Account(account)}/invitations", reason: reason), cancellation);

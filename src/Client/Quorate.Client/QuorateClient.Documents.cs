@@ -14,7 +14,8 @@ public sealed partial class QuorateClient
 
     /// <summary>Creates a collection. One that exists with the same strategy is answered as it is.</summary>
     /// <param name="conflictStrategy">
-    /// One of <see cref="ConflictStrategies"/>. Null: the latest version wins, and the others are kept until the conflict is resolved.
+    /// One of <see cref="ConflictStrategies"/>. Null: the latest version wins, and the others are kept until the
+    /// conflict is resolved.
     /// </param>
     /// <exception cref="QuorateException"><c>collection_exists</c> with another strategy.</exception>
     public Task<CollectionView> CreateCollectionAsync(

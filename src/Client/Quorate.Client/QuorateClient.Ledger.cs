@@ -16,7 +16,9 @@ public sealed partial class QuorateClient
 
     /// <summary>Creates an account with balance 0, or changes the settings that are not null.</summary>
     /// <param name="issuer">Lets the balance go negative. Needs <c>manage</c>.</param>
-    /// <param name="lowBalance">Raises an alert while less than this is available; 0: never. Default: at 10% of the highest balance.</param>
+    /// <param name="lowBalance">
+    /// Raises an alert while less than this is available; 0: never. Default: at 10% of the highest balance.
+    /// </param>
     public Task<LedgerAccountView> PutLedgerAccountAsync(
         string name, bool? issuer = null, long? lowBalance = null, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<LedgerAccountView>(

@@ -8,7 +8,9 @@ namespace Quorate.Client;
 /// <param name="Wait">How long it asks the gateway to wait.</param>
 internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRenewal, TimeSpan Wait)
 {
-    /// <summary>What is written there must work without a quorum, or is another command each time, so it gets no key.</summary>
+    /// <summary>
+    /// What is written there must work without a quorum, or is another command each time, so it gets no key.
+    /// </summary>
     private static readonly string[] Acts = [Routes.Access, Routes.Alerts, Routes.Annotations, Routes.Blobs, Routes.Cluster, Routes.FaultInjection, Routes.Sync, Routes.Systems];
 
     /// <summary>They do no harm twice, and their keys would push others out of the cluster's memory.</summary>

@@ -59,7 +59,8 @@ public sealed class Curl(NavigationManager navigation, IOptions<DashboardOptions
         if (body is not null)
         {
             // Null resets a setting, as an empty field of a form does.
-            var json = body as string ?? JsonSerializer.Serialize(body, body is IDefinitionSettings ? SettingsJson : BodyJson);
+            var json = body as string
+                ?? JsonSerializer.Serialize(body, body is IDefinitionSettings ? SettingsJson : BodyJson);
             command.Append(" -H ").Append(Quote("Content-Type: application/json")).Append(" -d ").Append(Quote(json));
         }
 

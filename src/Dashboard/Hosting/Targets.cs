@@ -140,7 +140,9 @@ internal static class Targets
             revision: null,
             new { Voters = List(change.After.Voters), change.After.FaultTolerance, change.Warnings }));
 
-    /// <summary>The state that an approved request would replace. The gateway checks it when the request is sent again.</summary>
+    /// <summary>
+    /// The state that an approved request would replace. The gateway checks it when the request is sent again.
+    /// </summary>
     public static Definition Approval(QuorateClient client, ApprovalView approval) => Of<PlannedChange[]>(
         client, Uri.UnescapeDataString(approval.Request), shown: null,
         async () => await PlannedChanges.OfAsync(client, approval) is { } change ? [change] : [],

@@ -41,7 +41,9 @@ internal static class AuditWords
         return $"{operation}: {string.Join(", ", deletions)}";
     }
 
-    /// <summary>The paths that an entry is about. Those that it deleted come first, then its own, then the other parts.</summary>
+    /// <summary>
+    /// The paths that an entry is about. Those that it deleted come first, then its own, then the other parts.
+    /// </summary>
     public static List<string> PathsOf(AuditEntry entry) =>
         [.. (entry.Deleted ?? []).Append(entry.Resource).Union(entry.Parts ?? []).Where(path => path.Length > 0)];
 

@@ -2,7 +2,10 @@ namespace Quorate.Dashboard.Model;
 
 /// <summary>What is about to be done with a conflict.</summary>
 /// <param name="Seen">The state of the conflict that it applies to. The gateway refuses it in any other state.</param>
-/// <param name="Kind"><c>take</c>, <c>merge</c>, <c>fork</c>, <c>keep</c> a later write, <c>undo</c> a decision, or <c>flip</c> what a strategy decided.</param>
+/// <param name="Kind">
+/// <c>take</c>, <c>merge</c>, <c>fork</c>, <c>keep</c> a later write, <c>undo</c> a decision, or <c>flip</c> what a
+/// strategy decided.
+/// </param>
 /// <param name="Region">Whose version is taken; null for the others.</param>
 /// <param name="Request">Null for the last two, which take something back.</param>
 /// <param name="Writes">The documents that it writes or deletes.</param>
@@ -18,7 +21,8 @@ public sealed record Resolution(
     public bool ReplacesLaterWrite => Seen.WrittenSince && !(HasLaterWrite(Seen) && Request?.Strategy is not null);
 
     /// <summary>Whether the document was written while its conflict was open.</summary>
-    public static bool HasLaterWrite(ConflictView conflict) => conflict is { Status: ConflictStatuses.Open, WrittenSince: true };
+    public static bool HasLaterWrite(ConflictView conflict) =>
+        conflict is { Status: ConflictStatuses.Open, WrittenSince: true };
 
     public static Resolution Keep(ConflictView conflict) => new(
         conflict, "keep", null, new(ConflictStrategies.LastWriterWins, Rev: RevOf(conflict)),

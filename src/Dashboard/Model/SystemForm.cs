@@ -2,7 +2,8 @@ namespace Quorate.Dashboard.Model;
 
 /// <summary>The fields of the dialog that adds or edits an attached system.</summary>
 /// <remarks>
-/// The options <c>allow</c>, <c>payloads</c> and <c>dormant</c> have their own controls. The other stored options have their
+/// The options <c>allow</c>, <c>payloads</c> and <c>dormant</c> have their own controls. The other stored options have
+/// their
 /// own field, so that a pasted address does not remove them. An option in the text takes precedence over both.
 /// </remarks>
 public sealed class SystemForm

@@ -6,7 +6,10 @@ internal sealed class TimeFormat(string days, string hours, string minutes, stri
     public static readonly TimeFormat English = new("d", "h", "min", "s", "ms");
     public static readonly TimeFormat Chinese = new("天", "小时", "分钟", "秒", "毫秒");
 
-    /// <summary>The largest unit, and the next one while the first has a single digit: <c>3 min 12 s</c>, <c>19 min</c>, <c>80 ms</c>. Never rounds up.</summary>
+    /// <summary>
+    /// The largest unit, and the next one while the first has a single digit: <c>3 min 12 s</c>, <c>19 min</c>, <c>80
+    /// ms</c>. Never rounds up.
+    /// </summary>
     public string Duration(TimeSpan? duration)
     {
         if (duration?.Duration() is not { } time)

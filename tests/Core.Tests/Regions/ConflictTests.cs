@@ -193,7 +193,8 @@ public sealed class ConflictTests
         Collide();
         var id = _eu.OnlyConflict().Id;
         var first = (RegionResult.ConflictSettled)_eu.Replica.Apply(new ConflictResolve(id, ConflictChoice.Region, "eu"));
-        var second = (RegionResult.ConflictSettled)_eu.Replica.Apply(new ConflictResolve(id, ConflictChoice.Region, "us"));
+        var second = (RegionResult.ConflictSettled)_eu.Replica.Apply(
+            new ConflictResolve(id, ConflictChoice.Region, "us"));
         _eu.Replica.Apply(new FormatRaise(FormatTable.Newest));
 
         Assert.IsType<RegionResult.DocumentMoved>(_eu.Replica.Apply(new ConflictUndoAt(id, first.Rev!)));

@@ -77,7 +77,8 @@ public sealed class RestoredRegionTests
     [InlineData("us", "log backend", 1)]
     [InlineData("eu", "empty disks", 1)]
     [InlineData("us", "empty disks", 9)]
-    public void Region_RestoredWritesTheSameDocumentAgain_BothWritesAreInAConflict(string restored, string from, int writes)
+    public void Region_RestoredWritesTheSameDocumentAgain_BothWritesAreInAConflict(
+        string restored, string from, int writes)
     {
         var world = new RegionWorld(seed: 3, format: FormatTable.Newest);
         var empty = world[restored].FromSnapshot();

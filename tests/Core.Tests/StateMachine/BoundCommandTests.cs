@@ -57,7 +57,8 @@ public sealed class BoundCommandTests
         var older = Take();
         var newer = Take();
         _replica.Apply(new QueueNack("q", [newer], 0));
-        var command = Previewed(purges ? new QueuePurge("q", MessageState.Dead, null) : new QueueRedrive("q", null, null));
+        var command = Previewed(
+            purges ? new QueuePurge("q", MessageState.Dead, null) : new QueueRedrive("q", null, null));
         _replica.Apply(new QueueNack("q", [older], 0));
 
         _replica.Apply(command);
@@ -88,7 +89,8 @@ public sealed class BoundCommandTests
         Take();
 
         Assert.IsType<RevisionDiffers>(_replica.Apply(new ConditionalChange(empty, new QueueDelete("q"))));
-        Assert.IsType<QueueResult.Deleted>(_replica.Restarted().Apply(new ConditionalChange(filled, new QueueDelete("q"))));
+        Assert.IsType<QueueResult.Deleted>(
+            _replica.Restarted().Apply(new ConditionalChange(filled, new QueueDelete("q"))));
     }
 
     /// <summary>A node of the earlier version would give each of these another result.</summary>
@@ -97,7 +99,8 @@ public sealed class BoundCommandTests
     {
         Enqueue(1);
 
-        Assert.IsType<CommandResult.FormatTooNew>(_replica.Apply(Previewed(new QueuePurge("q", MessageState.Ready, null))));
+        Assert.IsType<CommandResult.FormatTooNew>(
+            _replica.Apply(Previewed(new QueuePurge("q", MessageState.Ready, null))));
         Assert.IsType<CommandResult.FormatTooNew>(
             _replica.Apply(new ConditionalChange(0, new LockForceRelease("l"))));
         Assert.IsType<RevisionDiffers>(

@@ -108,7 +108,8 @@ public sealed class ConditionalChangeTests
             ContentRevision.Of(_replica.State, new QueueDelete("q")),
             ContentRevision.Of(_replica.State, new CollectionDrop("c")),
             ContentRevision.Of(account, [new(AccessKind.Password, "a", ["a", "hash"], at, null)]),
-            ContentRevision.OfRole(account, ContentRevision.HoldersOfRoles(AccessTable.Of([account with { Values = ["a"] }]))),
+            ContentRevision.OfRole(
+                account, ContentRevision.HoldersOfRoles(AccessTable.Of([account with { Values = ["a"] }]))),
             ContentRevision.Of(new Procedure("p", 1, 9, "", [], null, at)),
             ContentRevision.Of(new WorkflowRun(workflow, "r", 4, default, at, [new([], Attempts: 1)])),
         ];

@@ -14,7 +14,9 @@ using Quorate.Core.Tests.Consortium;
 
 namespace Quorate.Core.Tests.StateMachine;
 
-/// <summary>An idempotency key, a transfer id and a deduplication id last for their stated time, under any load.</summary>
+/// <summary>
+/// An idempotency key, a transfer id and a deduplication id last for their stated time, under any load.
+/// </summary>
 public sealed class UsedIdTests
 {
     private const long Quota = 200_000;
@@ -127,7 +129,8 @@ public sealed class UsedIdTests
         Assert.IsNotType<CommandResult.DeduplicationFull>(log.Apply(MemberLog.D, payment));
         Assert.Equal(balance, log.State.Ledger.Get(MemberLog.D)!.Balance);
         Assert.IsType<CommandResult.ResultUnavailable>(log.Apply(MemberLog.D, Memo, key: "0"));
-        Assert.IsType<LedgerResult.Transferred>(log.Apply(MemberLog.A, payment with { Id = "a", From = MemberLog.A }, key: "0"));
+        Assert.IsType<LedgerResult.Transferred>(
+            log.Apply(MemberLog.A, payment with { Id = "a", From = MemberLog.A }, key: "0"));
         Assert.Equal(log.State.Freeze().Hash(), log.Restored().Freeze().Hash());
     }
 

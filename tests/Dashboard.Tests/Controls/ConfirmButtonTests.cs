@@ -139,7 +139,8 @@ public class ConfirmButtonTests : ConsoleContext
             builder.AddComponentParameter(3, nameof(ConfirmButton.TypeToConfirm), typed);
             builder.AddComponentParameter(4, nameof(ConfirmButton.Command), (Func<string?, string>)(reason => $"curl {reason}"));
             builder.AddComponentParameter(5, nameof(ConfirmButton.OnSave), (Func<QuorateClient, string?, Task>)Save);
-            builder.AddComponentParameter(5, nameof(ConfirmButton.Target), Targets.Immutable(new(new HttpClient()), "n1"));
+            builder.AddComponentParameter(
+                5, nameof(ConfirmButton.Target), Targets.Immutable(new(new HttpClient()), "n1"));
             builder.AddComponentParameter(6, nameof(ConfirmButton.OnDone), EventCallback.Factory.Create(this, () => _done = true));
             builder.AddComponentParameter(7, nameof(ConfirmButton.Result), (Func<string?>)(() => "Stopped <b>n1</b>."));
             builder.AddComponentParameter(8, "data-testid", "stop");

@@ -13,7 +13,8 @@ public class BackupsPageTests : ConsoleContext
         Feed.Snapshot(Topics.Blobs, new BlobStatus(Examples.Now, 3, 9_000_000, [], []));
 
         Eventually(page, () => Assert.Equal("A backup taken now contains 12\u202fMB of state and 3 blobs (9\u202fMB)", Find(page, "backup-title").TextContent));
-        Assert.Equal("http://localhost/api/v1/cluster/backup?blobs=false", Find(page, "backup-download").GetAttribute("href"));
+        Assert.Equal(
+            "http://localhost/api/v1/cluster/backup?blobs=false", Find(page, "backup-download").GetAttribute("href"));
         Assert.Equal("http://localhost/api/v1/cluster/backup", Find(page, "backup-download-blobs").GetAttribute("href"));
         Assert.All(["backup-download", "backup-download-blobs"], id => Assert.True(Find(page, id).HasAttribute("download")));
         Assert.Contains("quorate-node restore --from", Find(page, "backup-restore").TextContent);

@@ -38,7 +38,8 @@ public sealed class PointInTimeTests : ConsoleContext
     {
         var notices = Render<InvalidTimeNotice>(parameters => parameters.Add(each => each.Address, address));
 
-        Assert.Equal(fields, string.Join(' ', All(notices, "past-invalid").Select(each => each.GetAttribute("data-key"))));
+        Assert.Equal(
+            fields, string.Join(' ', All(notices, "past-invalid").Select(each => each.GetAttribute("data-key"))));
     }
 
     [Fact]

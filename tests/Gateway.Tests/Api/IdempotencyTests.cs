@@ -105,5 +105,6 @@ public sealed class IdempotencyTests(ClusterFixture cluster)
     }
 
     private Task<Answer> UploadAsync(string text, params (string, string)[] headers) =>
-        cluster.Api.SendAsync(HttpMethod.Put, Routes.Blob(_name), new ByteArrayContent(Encoding.UTF8.GetBytes(text)), headers);
+        cluster.Api.SendAsync(
+            HttpMethod.Put, Routes.Blob(_name), new ByteArrayContent(Encoding.UTF8.GetBytes(text)), headers);
 }

@@ -6,7 +6,9 @@ using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Archive;
 
-/// <summary>An export, or a replay from the archive, is complete or fails. Each test uses another kind of record.</summary>
+/// <summary>
+/// An export, or a replay from the archive, is complete or fails. Each test uses another kind of record.
+/// </summary>
 public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>, IDisposable
 {
     private const string Region = "local";

@@ -51,7 +51,8 @@ public sealed class BackupTests
         var client = new QuorateClient(http);
 
         await http.GetByteArrayAsync(Routes.Backup + "?blobs=false");
-        (await cluster.Api.PostAsync(Routes.BackupConfirmations)).Problem(System.Net.HttpStatusCode.Conflict, ErrorCodes.BackupPartial);
+        (await cluster.Api.PostAsync(Routes.BackupConfirmations))
+            .Problem(System.Net.HttpStatusCode.Conflict, ErrorCodes.BackupPartial);
 
         await client.BackUpUnconfirmedAsync(Stream.Null);
         (await cluster.Api.PutAsync(Routes.Key("later"), """{"value":1}""")).Ok();

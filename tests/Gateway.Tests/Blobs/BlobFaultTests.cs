@@ -146,7 +146,8 @@ public sealed class BlobFaultTests
         blocked.ForEach(directory => Directory.CreateDirectory(directory));
         var rest = new ByteArrayContent(content, received, content.Length - received);
         rest.Headers.TryAddWithoutValidation("Content-Range", $"bytes {received}-{content.Length - 1}/{content.Length}");
-        (await cluster.Api.SendAsync(HttpMethod.Put, Routes.Blob("a"), rest, await cluster.Api.UploadIdAsync("a"))).Ok(HttpStatusCode.Created);
+        (await cluster.Api.SendAsync(HttpMethod.Put, Routes.Blob("a"), rest, await cluster.Api.UploadIdAsync("a")))
+            .Ok(HttpStatusCode.Created);
         Assert.Equal(content, await http.GetByteArrayAsync(Routes.Blob("a")));
     }
 

@@ -55,7 +55,8 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     [InlineData("bytes */1048576", 0)]
     public async Task FurtherPart_WithoutUploadId_IsRejected(string range, int length)
     {
-        (await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*"))).Ok(HttpStatusCode.Accepted);
+        (await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*")))
+            .Ok(HttpStatusCode.Accepted);
 
         var answer = await SendAsync(new ByteArrayContent(_b[..length]), ("Content-Range", range));
 
@@ -107,7 +108,8 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     [Fact]
     public async Task LastPart_ThatIsShorterThanItsRange_CompletesNothing()
     {
-        var upload = NameOf(await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*")));
+        var upload = NameOf(
+            await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*")));
 
         var last = await SendAsync(new ByteArrayContent([1]), upload, ("Content-Range", $"bytes {Chunk}-{Chunk + 9}/{Chunk + 10}"), ("Transfer-Encoding", "chunked"));
 

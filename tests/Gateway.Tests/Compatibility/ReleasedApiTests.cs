@@ -16,7 +16,8 @@ public sealed class ReleasedApiTests
     [MemberData(nameof(Releases))]
     public void Document_BreaksNoClientOfTheRelease(string release)
     {
-        using var released = new StreamReader(new GZipStream(File.OpenRead(GoldenData.PathOf(release, Document)), CompressionMode.Decompress));
+        using var released = new StreamReader(
+            new GZipStream(File.OpenRead(GoldenData.PathOf(release, Document)), CompressionMode.Decompress));
 
         var breaking = ApiChanges.Breaking(new ApiDescription(released.ReadToEnd()), ApiDescription.Committed);
 

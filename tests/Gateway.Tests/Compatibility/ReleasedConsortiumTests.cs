@@ -60,7 +60,8 @@ public sealed class ReleasedConsortiumTests
         }
 
         var raise = (await api.PostAsync(Routes.Motions, $$"""{"format":{{FormatTable.Newest}}}"""))["id"];
-        await Eventually.HoldsAsync(() => UpgradeObstacles.Of(cluster, null) is [var missing] && missing.Contains(": m2, m3"));
+        await Eventually.HoldsAsync(
+            () => UpgradeObstacles.Of(cluster, null) is [var missing] && missing.Contains(": m2, m3"));
         await PassAsync(api, raise, "m2", "m3");
 
         await ContinueAsync(api, data.Facts, "log");

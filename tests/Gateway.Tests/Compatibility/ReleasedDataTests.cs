@@ -130,7 +130,8 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
 
         using var lastByte = new ByteArrayContent("!"u8.ToArray()) { Headers = { ContentRange = new(1 << 20, 1 << 20, (1 << 20) + 1) } };
         var upload = await admin.UploadIdAsync("log.partial");
-        var blob = (await admin.SendAsync(HttpMethod.Put, $"{Api}/blobs/log.partial", lastByte, upload)).Ok(HttpStatusCode.Created);
+        var blob = (await admin.SendAsync(HttpMethod.Put, $"{Api}/blobs/log.partial", lastByte, upload))
+            .Ok(HttpStatusCode.Created);
         Assert.Equal(Convert.ToHexStringLower(SHA256.HashData([.. Enumerable.Repeat((byte)'p', 1 << 20), (byte)'!'])), blob["sha256"].GetString());
     }
 

@@ -30,7 +30,8 @@ public sealed class FormatVoteTests : IDisposable
             pending = (await PutAsync())["motion"].GetInt64();
             await Eventually.HoldsAsync(async () => (await alpha.Api.PostAsync(Routes.Motions, Raise))
                 .Problem(HttpStatusCode.Conflict, ErrorCodes.UnsafeChange, "force").Text.Contains("beta does not support format 12"));
-            await Eventually.HoldsAsync(() => UpgradeObstacles.Of(alpha.Cluster, null) is ["Member beta runs an earlier version.", _]);
+            await Eventually.HoldsAsync(
+                () => UpgradeObstacles.Of(alpha.Cluster, null) is ["Member beta runs an earlier version.", _]);
         }
 
         await using var beta = StartBeta(format: 12);
@@ -61,7 +62,8 @@ public sealed class FormatVoteTests : IDisposable
     public async Task GenesisWithoutFormat_FoundsNoCluster_ButAdmitsALaterMember()
     {
         var key = MemberDirectory.Initialize(PathOf("alpha"));
-        var genesis = Genesis.Parse($$"""{"name":"t","createdAtMs":1,"members":[{"name":"a","organization":"A","key":"{{key}}"}]}""");
+        var genesis = Genesis.Parse(
+            $$"""{"name":"t","createdAtMs":1,"members":[{"name":"a","organization":"A","key":"{{key}}"}]}""");
 
         var refused = Assert.Throws<MemberStartException>(() => Start("alpha"));
 
@@ -69,7 +71,8 @@ public sealed class FormatVoteTests : IDisposable
         await using var later = Start("later");
         Assert.NotEqual(key, later.Key);
 
-        ByzantineMember Start(string name) => ByzantineMember.Start(genesis, new(PathOf(name)) { Listen = "127.0.0.1:0" });
+        ByzantineMember Start(string name) =>
+            ByzantineMember.Start(genesis, new(PathOf(name)) { Listen = "127.0.0.1:0" });
     }
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);

@@ -85,7 +85,8 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         using var http = new HttpClient { BaseAddress = members.Alpha.Address };
         http.DefaultRequestHeaders.Authorization = new("Bearer", members.Alpha.Token);
 
-        Assert.EndsWith(",member,deleted", (await http.GetStringAsync($"{Routes.AuditExport}?format=csv")).Split('\n')[0]);
+        Assert.EndsWith(
+            ",member,deleted", (await http.GetStringAsync($"{Routes.AuditExport}?format=csv")).Split('\n')[0]);
         Assert.DoesNotContain("system.leader.elected", await http.GetStringAsync(Routes.Timeline));
     }
 

@@ -20,14 +20,17 @@ public sealed class DocumentTests(ClusterFixture cluster) : IDisposable
     {
         Assert.False((await Client.CreateCollectionAsync(_name)).DiscardsLosers);
         Assert.False((await Client.CreateCollectionAsync(_name, ConflictStrategies.LastWriterWins)).DiscardsLosers);
-        Assert.True((await Client.CreateCollectionAsync($"{_name}/new", ConflictStrategies.LastWriterWins)).DiscardsLosers);
+        Assert.True(
+            (await Client.CreateCollectionAsync($"{_name}/new", ConflictStrategies.LastWriterWins)).DiscardsLosers);
 
         Assert.True((await PostAsync("\"discardsLosers\":true")).Ok()["discardsLosers"].GetBoolean());
-        (await PostAsync("\"discardsLosers\":false")).Problem(System.Net.HttpStatusCode.Conflict, ErrorCodes.CollectionExists, "conflictStrategy");
+        (await PostAsync("\"discardsLosers\":false"))
+            .Problem(System.Net.HttpStatusCode.Conflict, ErrorCodes.CollectionExists, "conflictStrategy");
         (await PostAsync("\"discardsLosers\":true,\"conflictStrategy\":\"Fork\""))
             .Problem(System.Net.HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "discardsLosers");
 
-        Task<Answer> PostAsync(string members) => cluster.Api.PostAsync(Routes.Collections, $$"""{"name":"{{_name}}",{{members}}}""");
+        Task<Answer> PostAsync(string members) =>
+            cluster.Api.PostAsync(Routes.Collections, $$"""{"name":"{{_name}}",{{members}}}""");
     }
 
     [Fact]

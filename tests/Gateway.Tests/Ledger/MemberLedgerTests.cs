@@ -43,7 +43,8 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
 
         Assert.All(
             [
-                await Api.PutAsync(Routes.LedgerAccount(Bank), """{"issuer":false}"""), await Api.DeleteAsync(Routes.LedgerAccount(Bank)),
+                await Api.PutAsync(Routes.LedgerAccount(Bank), """{"issuer":false}"""),
+                await Api.DeleteAsync(Routes.LedgerAccount(Bank)),
                 await Api.PutAsync(Routes.LedgerAccount(Ours), """{"issuer":true}"""), await Api.PostAsync(Routes.LedgerTransfer(_at + "held") + "/void"),
                 await Api.PostAsync(Routes.LedgerTransfer(_at + "held") + "/post"), await Api.PostAsync(Routes.Api + "/txn", debit),
             ],

@@ -114,7 +114,8 @@ public sealed class CompleteWatchTests(ClusterFixture cluster) : IClassFixture<C
 
     private string KeyAt(int number) => $"{_name}{number:0000}";
 
-    private KvPut Put(int number, int value) => new(KeyAt(number), null, null, JsonSerializer.SerializeToUtf8Bytes(value));
+    private KvPut Put(int number, int value) =>
+        new(KeyAt(number), null, null, JsonSerializer.SerializeToUtf8Bytes(value));
 
     private async Task PutKeysAsync()
     {

@@ -38,7 +38,8 @@ public sealed class BlobProcessTests : IDisposable
 
         var rest = new ByteArrayContent(content, received, Size - received);
         rest.Headers.TryAddWithoutValidation("Content-Range", $"bytes {received}-{Size - 1}/{Size}");
-        (await second.Api.SendAsync(HttpMethod.Put, Routes.Blob("a"), rest, await second.Api.UploadIdAsync("a"))).Ok(HttpStatusCode.Created);
+        (await second.Api.SendAsync(HttpMethod.Put, Routes.Blob("a"), rest, await second.Api.UploadIdAsync("a")))
+            .Ok(HttpStatusCode.Created);
 
         using var http = new HttpClient { BaseAddress = second.Address };
         Assert.Equal(content, await http.GetByteArrayAsync(Routes.Blob("a")));

@@ -88,7 +88,8 @@ public sealed class ExchangeTests(RegionsFixture regions) : IDisposable
             Assert.True(settled.CanUndo);
         }
 
-        var outdated = await Assert.ThrowsAnyAsync<QuorateException>(() => Client.UndoConflictAtAsync(seen[0].Id, seen[0].Rev!));
+        var outdated = await Assert.ThrowsAnyAsync<QuorateException>(
+            () => Client.UndoConflictAtAsync(seen[0].Id, seen[0].Rev!));
         Assert.Equal(ErrorCodes.RevConflict, outdated.Code);
         var undone = await Client.UndoConflictAtAsync(seen[0].Id, resolved.Rev!);
         await Eventually.HoldsAsync(async () => await RevAsync("us", "a") == undone.Rev);

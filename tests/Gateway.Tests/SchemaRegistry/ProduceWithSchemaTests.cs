@@ -21,7 +21,8 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         await First.ProduceBatchAsync(Name, Topic, new([.. samples.Select(AsBytes)]) { Strict = false });
         var shown = await ReadAsync(0, samples.Count);
 
-        var body = JsonSerializer.Serialize(new { records = shown.Select(AsShown), strict = false }, ContractJson.Options);
+        var body = JsonSerializer.Serialize(
+            new { records = shown.Select(AsShown), strict = false }, ContractJson.Options);
         var response = await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), body);
 
         Assert.Equal(HttpStatusCode.OK, response.Status);

@@ -55,7 +55,8 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
         await system.UntilAsync(view => view is { Freshness: SystemFreshness.Down, Actions: [] });
         await admin.PutSystemAsync(system.Name, $"{address}?locks=job:");
 
-        await RefusedAsync(ErrorCodes.SystemUnavailable, admin.PutSystemAsync(system.Name, $"redis://127.0.0.1:{FreePort.Next()}"));
+        await RefusedAsync(
+            ErrorCodes.SystemUnavailable, admin.PutSystemAsync(system.Name, $"redis://127.0.0.1:{FreePort.Next()}"));
         await RefusedAsync(ErrorCodes.SystemUnavailable, admin.PutSystemAsync($"{system.Name}-2", address));
         Assert.Equal($"{address}?locks=job:", (await admin.GetSystemConnectionAsync(system.Name)).ConnectionString);
     }

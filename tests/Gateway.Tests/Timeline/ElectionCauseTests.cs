@@ -40,7 +40,8 @@ public sealed class ElectionCauseTests
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
         await client.CreateCollectionAsync("orders");
-        Assert.DoesNotContain((await client.GetLeadersAsync()).Items, term => term.Cause == ElectionCauses.ConnectionLost);
+        Assert.DoesNotContain(
+            (await client.GetLeadersAsync()).Items, term => term.Cause == ElectionCauses.ConnectionLost);
     }
 
     [Fact]

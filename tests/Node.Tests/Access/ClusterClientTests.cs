@@ -13,7 +13,8 @@ public sealed class ClusterClientTests : IAsyncDisposable
     private readonly ScriptedLink _second = new("n2");
     private readonly ClusterClient _client;
 
-    public ClusterClientTests() => _client = new ClusterClient([_first, _second], ScriptedLink.Options with { Timeout = 2 * Eventually.Deadline });
+    public ClusterClientTests() =>
+        _client = new ClusterClient([_first, _second], ScriptedLink.Options with { Timeout = 2 * Eventually.Deadline });
 
     public async ValueTask DisposeAsync() => await _client.DisposeAsync();
 
@@ -108,7 +109,8 @@ public sealed class ClusterClientTests : IAsyncDisposable
     public async Task Execute_bytes_under_way_are_reached_refuses_until_one_is_answered()
     {
         var link = new ScriptedLink("n1");
-        await using var client = new ClusterClient([link], ScriptedLink.Options with { Timeout = 2 * Eventually.Deadline, MaxPendingBytes = 1000 });
+        await using var client = new ClusterClient(
+            [link], ScriptedLink.Options with { Timeout = 2 * Eventually.Deadline, MaxPendingBytes = 1000 });
         link.Lead(term: 1);
         link.Deliver(TermStart(index: 1, term: 1, "n1"));
         var first = Write();

@@ -64,7 +64,8 @@ public sealed class WithdrawalTests : IAsyncDisposable
     public async Task Withdrawal_lost_with_a_connection_is_sent_again()
     {
         var link = new ScriptedLink("n1");
-        await using var client = new ClusterClient([link], ScriptedLink.Options with { Timeout = TimeSpan.FromMilliseconds(100) });
+        await using var client = new ClusterClient(
+            [link], ScriptedLink.Options with { Timeout = TimeSpan.FromMilliseconds(100) });
         Lead(link, term: 1, index: 1);
         await Assert.ThrowsAsync<NoQuorumException>(() => client.ExecuteAsync(Acquire, WriteOptions.None, CancellationToken.None));
 

@@ -62,7 +62,8 @@ public sealed class FormatKeeperTests
     [InlineData(false, 12, 12)]
     [InlineData(true, 1, 12)]
     public void Accepted_WithAHold_IsHigherOnlyInANewOrRaisedCluster(bool isFounding, int current, int expected) =>
-        Assert.Equal(expected, new FormatLimits(hold: 11, TimeSpan.Zero, isFounding, TimeProvider.System).Accepted(current));
+        Assert.Equal(
+            expected, new FormatLimits(hold: 11, TimeSpan.Zero, isFounding, TimeProvider.System).Accepted(current));
 
     private void Report(NodeId member, int format) => _node.Step(new HeartbeatResponse(
         GroupId.Default, member, Leader, _node.Term, 0, new MemberReport(1, HasRoom: true, 0, LaterFormats: format - 1)));

@@ -27,14 +27,16 @@ public sealed class FormatRaiseTests
                 {
                     await cluster.AwaitLeader().Host!.AskAsync(raft => raft.TransferLeadership(leader.Id));
                     return leader.Host!.Format == FormatTable.Newest
-                        && leader.Host.Status.Members.Select(member => member.Report.Format).Order().SequenceEqual([11, 12]);
+                        && leader.Host.Status.Members.Select(member => member.Report.Format).Order()
+                        .SequenceEqual([11, 12]);
                 });
                 await client.PutAsync("held", "1");
                 Assert.Equal(11, await client.ReadAsync(state => state.Formats.Version, default));
             }
 
             var blocking = client.Links.Single(link => link.Id == cluster.Nodes[2].Id);
-            Eventually.True(() => blocking.Status?.Formats?.OldClients is [{ Name: "raw", Format: 11 }], "the node names it");
+            Eventually.True(
+                () => blocking.Status?.Formats?.OldClients is [{ Name: "raw", Format: 11 }], "the node names it");
         }
 
         Eventually.True(() => client.Peek(state => state.Formats.Version) == FormatTable.Newest, "the format is raised");

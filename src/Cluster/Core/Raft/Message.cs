@@ -76,5 +76,7 @@ public enum ElectionCause : byte
 }
 
 /// <summary>What a leader writes into the first entry of its term.</summary>
-/// <param name="LeaderlessMs">Milliseconds since the previous term last had a leader, as the winner knows; -1 if it knew none.</param>
+/// <param name="LeaderlessMs">
+/// Milliseconds since the previous term last had a leader, as the winner knows; -1 if it knew none.
+/// </param>
 public sealed record TermStart(NodeId Leader, ElectionCause Cause, IReadOnlyList<NodeId> Votes, long LeaderlessMs);

@@ -83,7 +83,9 @@ public sealed partial class RaftNode
     /// <summary>The term of an entry of this node's log; null when it is compacted away or not there.</summary>
     public Term? TermAt(LogIndex index) => _log.TermAt(index);
 
-    /// <summary>The time since a leader was last heard, by the stopwatch; zero on the leader, null if there never was one.</summary>
+    /// <summary>
+    /// The time since a leader was last heard, by the stopwatch; zero on the leader, null if there never was one.
+    /// </summary>
     public TimeSpan? SinceLeader => (Role, _ticksSinceLeader) switch
     {
         (RaftRole.Leader, _) => TimeSpan.Zero,

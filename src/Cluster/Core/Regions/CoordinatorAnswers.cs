@@ -58,13 +58,16 @@ public static class CoordinatorAnswers
     }
 
     /// <summary>What a copy of this state has of the others, and of its own what got a number: all of that is in the state.</summary>
-    /// <remarks>The asking region's own name, which every release ignores as a position, says that writer ids are accepted.</remarks>
+    /// <remarks>
+    /// The asking region's own name, which every release ignores as a position, says that writer ids are accepted.
+    /// </remarks>
     public static IReadOnlyList<OriginPosition> CopyPositions(ClusterState state, string region) =>
         state.Formats.Rules.RenamesRestoredWriters
             ? [.. PositionsOfOthers(state, region), new OriginPosition(region, 0)]
             : PositionsOfOthers(state, region);
 
-    private static IReadOnlyList<OriginPosition> PositionsOfOthers(ClusterState state, string region) => state.Regions.Settings is not { } settings
+    private static IReadOnlyList<OriginPosition> PositionsOfOthers(ClusterState state, string region) =>
+        state.Regions.Settings is not { } settings
         ? []
         : [.. settings.Regions.Where(origin => origin != region).Select(origin => new OriginPosition(
             origin,

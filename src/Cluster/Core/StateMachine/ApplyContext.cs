@@ -7,7 +7,8 @@ namespace Quorate.Core.StateMachine;
 /// <param name="Events">What changed; the tables add to it.</param>
 /// <param name="Format">The version of the log's format that every member understands: rules that came with a later one do not hold yet.</param>
 internal readonly record struct ApplyContext(
-    long Index, HlcTimestamp Time, LeaseTime Lease, LeaseTime Over, string? Reason, ICollection<StateEvent> Events, int Format)
+    long Index, HlcTimestamp Time, LeaseTime Lease, LeaseTime Over, string? Reason, ICollection<StateEvent> Events,
+    int Format)
 {
     public Formats.LogRules Rules => Formats.LogRules.Of(Format);
 }

@@ -103,7 +103,9 @@ public sealed partial class ClusterState
 
     /// <summary>Before answers could be forgotten, requests whose answer may be long were refused instead.</summary>
     private CommandResult.QuotaExceeded? NoRoomToRemember(Command command, in ApplyContext context) =>
-        !Formats.Rules.ForgetsAnswers && (command is Batch || command.HasLongAnswer) && AnswersAreMany ? NoRoom(Quota.Bytes - Quota.NearAt, reserve: 0, context) : null;
+        !Formats.Rules.ForgetsAnswers && (command is Batch || command.HasLongAnswer) && AnswersAreMany
+            ? NoRoom(Quota.Bytes - Quota.NearAt, reserve: 0, context)
+            : null;
 
     /// <summary>Nothing is refused as long as something is left that can give way.</summary>
     private bool Fits(long growth, long reserve) =>

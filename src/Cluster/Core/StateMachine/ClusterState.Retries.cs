@@ -6,7 +6,9 @@ using Quorate.Core.StateMachine.Sessions;
 
 namespace Quorate.Core.StateMachine;
 
-/// <summary>The path of a write that has a sequence number or an idempotency key, and so is applied at most once.</summary>
+/// <summary>
+/// The path of a write that has a sequence number or an idempotency key, and so is applied at most once.
+/// </summary>
 public sealed partial class ClusterState
 {
     /// <summary>Markers of idempotency keys in a state of any size: 256 MiB in a snapshot.</summary>
@@ -49,7 +51,8 @@ public sealed partial class ClusterState
         };
     }
 
-    private CommandResult ApplyOnce(CommandEnvelope envelope, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> audit, in ApplyContext context)
+    private CommandResult ApplyOnce(
+        CommandEnvelope envelope, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> audit, in ApplyContext context)
     {
         var fingerprint = FingerprintOf(envelope, body);
         if (envelope.Session is { } number && Sessions.Refuse(number, fingerprint) is { } answered)
@@ -71,7 +74,8 @@ public sealed partial class ClusterState
             }
         }
 
-        var result = (envelope.Session is null ? null : NoRoomToRemember(envelope.Command, context)) ?? ApplyAudited(envelope, audit, context);
+        var result = (envelope.Session is null ? null : NoRoomToRemember(envelope.Command, context))
+            ?? ApplyAudited(envelope, audit, context);
         if (result.IsTransient)
         {
             return result;
@@ -107,10 +111,13 @@ public sealed partial class ClusterState
 
         return RetryTable.Fingerprint(CommandCodec.Body(WithoutUpload(RequestOf(envelope.Command)), isCanonical: true));
 
-        bool IsOfBody(ReadOnlyMemory<byte>? kept) => kept is { } known && known.Span.SequenceEqual(RetryTable.Fingerprint(body).Span);
+        bool IsOfBody(ReadOnlyMemory<byte>? kept) =>
+            kept is { } known && known.Span.SequenceEqual(RetryTable.Fingerprint(body).Span);
     }
 
-    /// <summary>Each attempt to write a blob has an upload of its own. Its id, content and conditions identify the request.</summary>
+    /// <summary>
+    /// Each attempt to write a blob has an upload of its own. Its id, content and conditions identify the request.
+    /// </summary>
     private Command WithoutUpload(Command command)
     {
         if (!Formats.Rules.KeepsUsedIds)

@@ -104,7 +104,9 @@ public readonly record struct SessionSequence(long Session, long Sequence);
 /// <param name="IdempotencyKey">A retry that carries the same key gets the first answer.</param>
 /// <param name="Fence">Carried out only while the lock is held with the token.</param>
 /// <param name="Withdrawable">What the command gets can be taken back by its <paramref name="Request"/> (<see cref="Grants.RequestWithdraw"/>). Commands of the first version cannot.</param>
-/// <param name="Audit">Who asks for it; null: it is not recorded. Only from <see cref="Formats.LogRules.SaysWhoActs"/> on.</param>
+/// <param name="Audit">
+/// Who asks for it; null: it is not recorded. Only from <see cref="Formats.LogRules.SaysWhoActs"/> on.
+/// </param>
 public sealed record CommandEnvelope(
     RequestId Request,
     Command Command,

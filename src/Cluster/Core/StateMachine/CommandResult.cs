@@ -37,7 +37,9 @@ public abstract partial record CommandResult
     /// <summary>The same sequence number came with a different command.</summary>
     public sealed record SequenceReused : CommandResult;
 
-    /// <summary>A request with this idempotency key was processed, and its result was evicted. Nothing was done.</summary>
+    /// <summary>
+    /// A request with this idempotency key was processed, and its result was evicted. Nothing was done.
+    /// </summary>
     public sealed record ResultUnavailable : CommandResult;
 
     /// <summary>A new id cannot be remembered without evicting another before its time. Nothing was done.</summary>

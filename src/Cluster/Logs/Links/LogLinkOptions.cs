@@ -9,7 +9,9 @@ public sealed record LogLinkOptions(string Name)
     /// <summary>The replicated state that this process can hold. By default 256 MiB at most: two snapshots and the log between them fit into an etcd as it comes.</summary>
     public long QuotaBytes { get; init; } = Math.Min(MemoryPlan.Of(1).Quota, 256 << 20);
 
-    /// <summary>The newest format that this process supports. The log is raised to the lowest of all that write it.</summary>
+    /// <summary>
+    /// The newest format that this process supports. The log is raised to the lowest of all that write it.
+    /// </summary>
     public int Format { get; init; } = FormatTable.Newest;
 
     /// <inheritdoc cref="Core.Sequencing.LogPeer.HeldFormat"/>

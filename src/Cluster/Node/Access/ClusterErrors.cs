@@ -13,7 +13,9 @@ public sealed class NoQuorumException : ClusterUnavailableException
             : "No quorum is available, and nothing was changed. Retry when enough members of the cluster are up.") =>
         MayHaveHappened = mayHaveHappened;
 
-    /// <summary>Callers treat a cluster below the <see cref="WriteFloor"/> like one without a quorum: they retry.</summary>
+    /// <summary>
+    /// Callers treat a cluster below the <see cref="WriteFloor"/> like one without a quorum: they retry.
+    /// </summary>
     internal NoQuorumException(CommandResult.FormatTooNew upgrade)
         : base($"Writes require log format {upgrade.Since}, but the cluster uses {upgrade.Version}. Nothing was changed. "
             + "Retry when the upgrade has finished.") =>

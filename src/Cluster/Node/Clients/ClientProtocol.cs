@@ -32,7 +32,9 @@ internal static class ClientProtocol
 {
     public const byte Version = 5;
 
-    /// <summary>The version of 0.9.0. Its hello names no log format, and its reports have no <c>FormatReport</c>.</summary>
+    /// <summary>
+    /// The version of 0.9.0. Its hello names no log format, and its reports have no <c>FormatReport</c>.
+    /// </summary>
     public const byte WithoutFormats = 4;
 
     /// <summary>The version of 0.8.0. A client uses it unless the node's handshake announces observations.</summary>

@@ -10,7 +10,8 @@ internal static class FormatReportCodec
     {
         writer.Byte((byte)report.Newest);
         writer.Byte((byte)(report.Hold ?? 0));
-        writer.List(report.OldClients, (to, client) => to.String(client.Name).String(client.Address).Byte((byte)client.Format));
+        writer.List(
+            report.OldClients, (to, client) => to.String(client.Name).String(client.Address).Byte((byte)client.Format));
     }
 
     /// <exception cref="FormatException">The bytes are not a report.</exception>

@@ -75,7 +75,8 @@ internal static class RestoreCommand
     /// <summary>Without what a new volume has, and the lock.</summary>
     private static string[] ContentOf(string directory) => [.. Directory.EnumerateFileSystemEntries(directory).Where(entry => Path.GetFileName(entry) is not ("lost+found" or DirectoryLock.FileName))];
 
-    private static int Restore(string from, SnapshotCheck backup, ChunkStore? chunks, string directory, TextWriter output, string? reason)
+    private static int Restore(
+        string from, SnapshotCheck backup, ChunkStore? chunks, string directory, TextWriter output, string? reason)
     {
         if (backup.Damage is not null)
         {

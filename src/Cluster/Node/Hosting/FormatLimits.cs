@@ -2,14 +2,18 @@ using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Node.Hosting;
 
-/// <summary>A gateway or an embedded client. It applies the log to its own mirror, so it must support the format.</summary>
+/// <summary>
+/// A gateway or an embedded client. It applies the log to its own mirror, so it must support the format.
+/// </summary>
 /// <param name="Format">The newest log format that it supports.</param>
 internal sealed record ClientFormat(string Name, string Address, int Format);
 
 /// <summary>What limits the log format at one node, as the node reports it to its clients.</summary>
 /// <param name="Newest">The newest format that the node's program supports.</param>
 /// <param name="Hold">The value of <c>--format</c>.</param>
-/// <param name="OldClients">Up to <see cref="FormatLimits.MaxReportedClients"/> clients that lack the newest format.</param>
+/// <param name="OldClients">
+/// Up to <see cref="FormatLimits.MaxReportedClients"/> clients that lack the newest format.
+/// </param>
 internal sealed record FormatReport(int Newest, int? Hold, IReadOnlyList<ClientFormat> OldClients);
 
 /// <summary>

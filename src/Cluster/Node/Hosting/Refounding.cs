@@ -25,7 +25,8 @@ internal static class Refounding
     /// <param name="nowMs">Unix milliseconds.</param>
     /// <param name="heldFormat">The newest log format that the operator allows; null for any.</param>
     /// <exception cref="StorageException">The disk refuses, or there is nothing to go on from.</exception>
-    public static void Run(WriteAheadLog log, SnapshotStore snapshots, NodeId self, ClusterId cluster, long nowMs, int? heldFormat)
+    public static void Run(
+        WriteAheadLog log, SnapshotStore snapshots, NodeId self, ClusterId cluster, long nowMs, int? heldFormat)
     {
         var (state, former) = Read(log, snapshots);
         state.PassOver((Math.Max(nowMs - state.Time.UnixMs, 0) * EntriesPerMs) + LeastSkipped);

@@ -1,7 +1,8 @@
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>
-/// The dialogs in the rows of one table that change a definition or have a target. The table is not read again while one is open,
+/// The dialogs in the rows of one table that change a definition or have a target. The table is not read again while
+/// one is open,
 /// because a row that moves or disappears would close its dialog and lose the input.
 /// </summary>
 internal sealed class OpenEditors

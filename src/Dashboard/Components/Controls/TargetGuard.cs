@@ -51,7 +51,9 @@ internal sealed class TargetGuard
                 return null;
             }
 
-            return FollowsTraffic ? Recorded?.RevisionWithoutTraffic?.ToString(CultureInfo.InvariantCulture) : Recorded?.Tag;
+            return FollowsTraffic
+                ? Recorded?.RevisionWithoutTraffic?.ToString(CultureInfo.InvariantCulture)
+                : Recorded?.Tag;
         }
     }
 

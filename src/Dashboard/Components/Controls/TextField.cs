@@ -3,7 +3,8 @@ using MudBlazor;
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>The library's field as the console has it: with its label above, and telling every keystroke.</summary>
-/// <remarks>In a <see cref="ConfirmButton"/>, a field whose <c>name</c> attribute is a request field shows the gateway's error about that field.
+/// <remarks>In a <see cref="ConfirmButton"/>, a field whose <c>name</c> attribute is a request field shows the
+/// gateway's error about that field.
 /// A field with <c>Error</c> or <see cref="Rejection"/> keeps the dialog from being submitted.</remarks>
 public sealed class TextField<T> : MudTextField<T>
 {

@@ -88,7 +88,8 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user, Brows
     {
         try
         {
-            await Client.IfMatch(_preview!.Revision ?? 0).PutWrittenWorkflowAsync(Name, _text.Value, dryRun: false, reason);
+            await Client.IfMatch(_preview!.Revision ?? 0)
+                .PutWrittenWorkflowAsync(Name, _text.Value, dryRun: false, reason);
         }
         catch (QuorateException rejected) when (rejected.Code == ErrorCodes.RevisionMismatch)
         {

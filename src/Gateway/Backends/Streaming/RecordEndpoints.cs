@@ -52,7 +52,8 @@ internal static class RecordEndpoints
         topic.MapOperation(HttpMethods.Post, "", ProduceRecords, [.. Problems, .. IdempotentWrite.Problems])
             .WithMetadata(WriteHeaders.IdempotencyKeyDoc, ReasonHeader.Doc, new ChangesBesideTheLog())
             .WithMetadata(new RejectsFences());
-        topic.MapOperation(HttpMethods.Post, "/consume", ConsumeRecords, GroupProblems).WithMetadata(StoredResponse.WithoutBody);
+        topic.MapOperation(HttpMethods.Post, "/consume", ConsumeRecords, GroupProblems)
+            .WithMetadata(StoredResponse.WithoutBody);
         topic.MapOperation(HttpMethods.Post, "/ack", AckRecords, [.. GroupProblems, QueueProblems.StaleReceipt]).WithMetadata(new ChangesBesideTheLog());
         topic.MapOperation(HttpMethods.Get, "/tail", TailRecords, Problems).WithMetadata(TailDocs);
     }

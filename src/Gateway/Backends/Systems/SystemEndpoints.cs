@@ -75,7 +75,8 @@ internal static class SystemEndpoints
     /// <summary>
     /// Adds or updates an attached system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.
     /// With <c>If-None-Match: *</c>, an existing system is not replaced. With <c>If-Match</c>, each <c>***</c> keeps the stored secret,
-    /// unless the hosts, the TLS options or another destination of that secret have changed. A system that is down can be updated, unless its address changes.
+    /// unless the hosts, the TLS options or another destination of that secret have changed. A system that is down can
+    /// be updated, unless its address changes.
     /// </summary>
     private static async Task<Execute<SystemView>> PutSystem(
         SegmentName name, PutSystemRequest request, Precondition precondition, DryRunQuery dryRun, SystemSet systems,
@@ -125,7 +126,8 @@ internal static class SystemEndpoints
     /// An outage must not prevent an edit, such as the withdrawal of an action. Other servers must pass the test, and so
     /// must any change of the connection to a system that works.
     /// </summary>
-    private static async Task<bool> MayStayUnreadAsync(SystemView tested, string text, SystemSet systems, CancellationToken cancel)
+    private static async Task<bool> MayStayUnreadAsync(
+        SystemView tested, string text, SystemSet systems, CancellationToken cancel)
     {
         if (await systems.ReadStoredAsync(tested.Name, cancel) is not { } stored)
         {

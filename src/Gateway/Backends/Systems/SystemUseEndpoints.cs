@@ -128,7 +128,8 @@ internal static class SystemUseEndpoints
             return await PlanAsync(systems, watch, declared, target.Value, request, context);
         }
 
-        var outcome = await IdempotentWrite.RunAsync<ActionOutcome>(context, [name.Value, target.Value, request], _ => ActAsync(), _ => true);
+        var outcome = await IdempotentWrite.RunAsync<ActionOutcome>(
+            context, [name.Value, target.Value, request], _ => ActAsync(), _ => true);
         return outcome.Done is { } done ? TypedResults.Ok(done) : throw new RefusedRequestException(new(SystemProblems.Unavailable, outcome.Error!));
 
         async Task<ActionOutcome> ActAsync()

@@ -26,7 +26,8 @@ internal sealed class DemoDocuments(Func<Command, CancellationToken, Task<Comman
             return;
         }
 
-        await execute(new CollectionCreate(Customers, ConflictStrategy.LastWriterWins) { Losers = LoserPolicy.Discard }, cancel);
+        await execute(
+            new CollectionCreate(Customers, ConflictStrategy.LastWriterWins) { Losers = LoserPolicy.Discard }, cancel);
         for (var i = 0; i < Known; i++)
         {
             await execute(Write(i), cancel);

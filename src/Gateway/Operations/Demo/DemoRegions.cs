@@ -66,7 +66,8 @@ internal sealed class DemoRegions(RegionSet regions)
             var write = new DocumentPut(collection, key, Expected: null, region.Id, JsonSerializer.SerializeToUtf8Bytes(value(region.Id)));
             if (await Execute(region, write, cancel) is DocumentResult.CollectionNotFound)
             {
-                await Execute(region, new CollectionCreate(collection, strategy) { Losers = LoserPolicy.Discard }, cancel);
+                await Execute(
+                    region, new CollectionCreate(collection, strategy) { Losers = LoserPolicy.Discard }, cancel);
                 await Execute(region, write, cancel);
             }
         }));

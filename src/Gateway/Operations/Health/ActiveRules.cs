@@ -5,7 +5,8 @@ namespace Quorate.Gateway.Health;
 /// <summary>The rules that apply now. During a replay the mirror has past versions of them, so the gateway uses those that it last knew.</summary>
 internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)
 {
-    private readonly LocalCopy<Dictionary<string, WrittenRule>> _known = files.Open("rules", new Dictionary<string, WrittenRule>());
+    private readonly LocalCopy<Dictionary<string, WrittenRule>> _known = files.Open(
+        "rules", new Dictionary<string, WrittenRule>());
     private readonly Func<ClusterClient, Dictionary<string, Shared<WrittenRule>>?> _changed = RuleBook.Written.Watch();
     private readonly LocalCopy<AlertOverrideView[]> _knownOverrides = files.Open<AlertOverrideView[]>("overrides", []);
     private readonly Func<ClusterClient, Dictionary<string, Shared<AlertOverrideView>>?> _changedOverrides =

@@ -119,7 +119,9 @@ internal static class HistoryEndpoints
         return (own > cluster ? own : cluster) + WrongClock.MaxSkew;
     }
 
-    /// <summary>Adds an annotation to all charts, for example to mark a deployment. Needs a grant without a prefix.</summary>
+    /// <summary>
+    /// Adds an annotation to all charts, for example to mark a deployment. Needs a grant without a prefix.
+    /// </summary>
     private static Ok<EventView> Annotate(AnnotateRequest request, ChangeFeed feed, TimelineStore timeline, TimeProvider time, HttpContext context)
     {
         var (text, now) = (request.Text ?? "", time.GetUtcNow());

@@ -77,7 +77,8 @@ internal sealed class Pictures(string region, string gateway)
             .. locks.Select(each => ($"lock/{each.Name}", new PastLock(each.Name, [.. each.Holds.Select(hold => hold.Owner)], [.. each.Waits.Select(wait => wait.Owner)], each.NewestToken))),
             .. queues.Select(each => ($"queue/{each.Name}", each)),
             .. jobs.Select(each => ($"jobs/{each.System}/{each.Name}", each)),
-            .. conflicts.Select(each => ($"conflict/{each.Id}", new PastConflict(each.Id, each.Collection, each.Key, each.Writers))),
+            .. conflicts.Select(
+                each => ($"conflict/{each.Id}", new PastConflict(each.Id, each.Collection, each.Key, each.Writers))),
         ];
         var things = all.ToDictionary(each => each.Name, each => JsonSerializer.Serialize(each.Thing, ContractJson.Options));
         if (now.UtcTicks / TimeSpan.TicksPerHour != _begunAt.UtcTicks / TimeSpan.TicksPerHour || _chainBytes > MaxChainBytes)

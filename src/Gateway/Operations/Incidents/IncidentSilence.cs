@@ -2,7 +2,9 @@ using Quorate.Gateway.Alerts;
 
 namespace Quorate.Gateway.Incidents;
 
-/// <summary>A silence that applied to an incident. The cluster deletes a silence when it ends, so the incident has a copy.</summary>
+/// <summary>
+/// A silence that applied to an incident. The cluster deletes a silence when it ends, so the incident has a copy.
+/// </summary>
 /// <param name="DeletedAt">Null unless a user ended the silence early.</param>
 internal sealed record IncidentSilence(SilenceView Silence, DateTimeOffset? DeletedAt = null, string? DeletedBy = null)
 {

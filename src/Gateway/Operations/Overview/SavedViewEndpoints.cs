@@ -40,7 +40,8 @@ internal static class SavedViewEndpoints
         var managed = views.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false);
         managed.MapCommand(HttpMethods.Put, Routes.SavedViews + "/{name}", PutSavedView,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
-            .KeepsOmitted(SavedViewStore.Stored, cluster: services => services.GetRequiredService<SavedViewStore>().Cluster)
+            .KeepsOmitted(
+                SavedViewStore.Stored, cluster: services => services.GetRequiredService<SavedViewStore>().Cluster)
             .Ignores(DryRunQuery.FormerlyIgnored);
         managed.MapCommand(HttpMethods.Delete, Routes.SavedViews + "/{name}", DeleteSavedView,
             InUse, ApiProblems.RevisionMismatch);
@@ -90,7 +91,8 @@ internal static class SavedViewEndpoints
         // A view stays editable after one of its regions or systems has been removed.
         var regions = context.RequestServices.GetRequiredService<RegionSet>().Options.All;
         var members = await context.RequestServices.GetRequiredService<StateEvaluator>().ReadAsync(SystemFacets.Members, isWatched: false);
-        var systems = members.Systems.Select(system => system.Name).Append(SystemView.Own).Where(system => ViewAccess.MayRead(rights, system));
+        var systems = members.Systems.Select(system => system.Name).Append(SystemView.Own)
+            .Where(system => ViewAccess.MayRead(rights, system));
         RequireNone("regions", view.Regions.Except(regions).Except(existing?.Regions ?? []), $"is not one of {string.Join(", ", regions)}");
         RequireNone("systems", view.Systems.Except(systems).Except(existing?.Systems ?? []), "is not a system that your account may read");
         RequireNone("prefixes", view.Prefixes.Where(prefix => !ViewAccess.MayReadPartOf(rights, prefix)), "matches no name that your account may read");

@@ -13,7 +13,8 @@ internal static class ViewAccess
     public static bool MayRead(Rights rights, string system) => system == SystemView.Own || rights.ReadsPartOf(system);
 
     public static bool MayReadPartOf(Rights rights, string prefix) => AccessAreas.All.Any(
-        area => new AccessGrant(AccessAreas.Data, AccessLevels.Read).Covers(area, AccessLevels.Read) && area != AccessAreas.Sessions
+        area => new AccessGrant(AccessAreas.Data, AccessLevels.Read).Covers(area, AccessLevels.Read)
+            && area != AccessAreas.Sessions
             && rights.PartsOf(area, AccessLevels.Read, prefix).Count > 0)
         || rights.View.Grants.Select(SystemRights.ObjectPrefixOf).OfType<string>()
             .Any(granted => granted.StartsWith(prefix, StringComparison.Ordinal) || prefix.StartsWith(granted, StringComparison.Ordinal));

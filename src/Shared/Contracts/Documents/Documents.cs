@@ -16,7 +16,8 @@ public static partial class Routes
 
 /// <param name="Name">The collection name: 1 to 512 bytes of UTF-8. Names that begin with <c>_</c> are reserved for system collections.</param>
 /// <param name="ConflictStrategy">
-/// One of <see cref="ConflictStrategies"/>; null: the latest version wins, and the others are kept until the conflict is resolved.
+/// One of <see cref="ConflictStrategies"/>; null: the latest version wins, and the others are kept until the conflict
+/// is resolved.
 /// </param>
 /// <example>{ "name": "orders" }</example>
 public sealed record CreateCollectionRequest([property: Name] string? Name, string? ConflictStrategy = null)

@@ -143,7 +143,8 @@ public abstract record Operation
     /// <param name="Value">The new value, a 64-bit integer.</param>
     /// <param name="IfValue">The value that the counter must currently have. Null: no condition.</param>
     /// <param name="IfRevision">The revision that the counter must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
-    public sealed record Set([property: Name] string Counter, long Value, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Set)
+    public sealed record Set([property: Name] string Counter, long Value, long? IfValue = null, long? IfRevision = null)
+        : Operation(OperationNames.Set)
     {
         /// <inheritdoc cref="Put.Revision"/>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

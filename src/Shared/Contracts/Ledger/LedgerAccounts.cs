@@ -29,10 +29,14 @@ public static partial class AccessAreas
 /// <param name="RememberedSince">When the oldest of them finished; null if there is none.</param>
 /// <param name="RetentionMs">Milliseconds for which the id of a finished transfer is remembered.</param>
 /// <param name="Capacity">The maximum number of finished transfers that are remembered with their contents.</param>
-/// <param name="Shortened">Whether transfers are currently evicted before <c>retentionMs</c> has passed. Their ids are not.</param>
+/// <param name="Shortened">
+/// Whether transfers are currently evicted before <c>retentionMs</c> has passed. Their ids are not.
+/// </param>
 public sealed record LedgerSummary(int LowAccounts, int RememberedTransfers, DateTimeOffset? RememberedSince, long RetentionMs, int Capacity, bool Shortened)
 {
-    /// <summary>The number of evicted transfers whose ids are still remembered. Each counts 32 bytes in the state.</summary>
+    /// <summary>
+    /// The number of evicted transfers whose ids are still remembered. Each counts 32 bytes in the state.
+    /// </summary>
     public long EvictedIds { get; init; }
 }
 
@@ -121,5 +125,6 @@ public sealed record LedgerMeterView(
 /// <param name="Areas">Any of <c>keys</c>, <c>queues</c>, <c>documents</c> and <c>events</c>. Default: all four.</param>
 /// <example>{ "account": "tenants/acme", "to": "revenue", "pricePerByte": 1 }</example>
 public sealed record PutLedgerMeterRequest(
-    [property: Name] string Account, [property: Name] string? To = null, long? PricePerByte = null, IReadOnlyList<string>? Areas = null)
+    [property: Name] string Account, [property: Name] string? To = null, long? PricePerByte = null,
+    IReadOnlyList<string>? Areas = null)
     : IDefinitionSettings;

@@ -34,7 +34,8 @@ public sealed record PutProcedureResponse(string Name, long Version, long Revisi
 /// <param name="Grants">The permissions that calls run with. Empty: the caller's.</param>
 /// <param name="Author">The account that stored the version; null if authentication was disabled, and in Byzantine mode.</param>
 public sealed record ProcedureView(
-    string Name, long Version, long Revision, string Source, IReadOnlyList<AccessGrant> Grants, string? Author, DateTimeOffset CreatedAt)
+    string Name, long Version, long Revision, string Source, IReadOnlyList<AccessGrant> Grants, string? Author,
+    DateTimeOffset CreatedAt)
 {
     /// <summary>
     /// The value for <c>If-Match</c> in a deletion. Unlike the version, it differs after the procedure was deleted and

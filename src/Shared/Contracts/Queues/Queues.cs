@@ -115,7 +115,9 @@ public sealed record QueueView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowTrend? Trend { get; init; }
 
-    /// <summary>The value for <c>If-Match</c> in a deletion that must fail if a message has been enqueued since.</summary>
+    /// <summary>
+    /// The value for <c>If-Match</c> in a deletion that must fail if a message has been enqueued since.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? ContentRevision { get; init; }
 }

@@ -39,7 +39,8 @@ public sealed record ConflictView(
     bool CanUndo) : RegionalItem
 {
     /// <summary>
-    /// The <c>rev</c> for a resolution. It changes with the document, and when a version joins. Null if the collection is dropped.
+    /// The <c>rev</c> for a resolution. It changes with the document, and when a version joins. Null if the collection
+    /// is dropped.
     /// </summary>
     public string? Rev { get; init; }
 
@@ -146,7 +147,8 @@ public sealed record ResolveConflictResponse(string Id, string Status, string? R
 /// <param name="Max">The maximum number of conflicts to resolve: 1 to 1,000. Default 100.</param>
 /// <example>{ "collection": "orders", "strategy": "LastWriterWins", "max": 10 }</example>
 public sealed record ResolveConflictsRequest(
-    string? Collection = null, string? Prefix = null, string? Status = null, string? Strategy = null, string? Region = null, int? Max = null)
+    string? Collection = null, string? Prefix = null, string? Status = null, string? Strategy = null,
+    string? Region = null, int? Max = null)
 {
     /// <summary>
     /// The <c>rev</c> of each conflict, by id, as a dry run returned it. Other conflicts are not selected, and a conflict
@@ -165,6 +167,8 @@ public sealed record ResolveConflictsResponse(bool DryRun, int Matching, int Res
 /// <param name="Truncated">Whether <paramref name="Becomes"/> is left out because it is larger than 4 KiB.</param>
 public sealed record ResolvedConflict(string Id, string Collection, string Key, JsonElement? Becomes, string? Winner, string? Error, bool Truncated = false)
 {
-    /// <summary>The conflict's <c>rev</c> before the resolution, for <c>expectedRevs</c>. Null if it is skipped.</summary>
+    /// <summary>
+    /// The conflict's <c>rev</c> before the resolution, for <c>expectedRevs</c>. Null if it is skipped.
+    /// </summary>
     public string? Rev { get; init; }
 }

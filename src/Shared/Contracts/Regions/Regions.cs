@@ -200,7 +200,8 @@ public sealed record RetrySyncQueueResponse(string Region, long Retried);
 /// <param name="Since">When the guard began to hold deletions.</param>
 /// <param name="Held">The number of held deletions.</param>
 /// <param name="Documents">The current number of documents in the collection.</param>
-public sealed record DeletionGuardView(string Region, string Collection, DateTimeOffset Since, long Held, long Documents, IReadOnlyList<string> Origins)
+public sealed record DeletionGuardView(
+    string Region, string Collection, DateTimeOffset Since, long Held, long Documents, IReadOnlyList<string> Origins)
 {
     /// <summary>The value for <c>If-Match</c> in a decision. It changes with each held deletion.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -44,7 +44,8 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
     }
 
     /// <summary>The part of a connection string that a test of the connection depends on.</summary>
-    public static string TargetOf(string text) => Parse(text).With("allow", []).With("payloads", []).With("dormant", []).ToString();
+    public static string TargetOf(string text) =>
+        Parse(text).With("allow", []).With("payloads", []).With("dormant", []).ToString();
 
     public static string NameOf(string option) => option.Split('=')[0];
 

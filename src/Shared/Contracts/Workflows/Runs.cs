@@ -64,7 +64,8 @@ public sealed record RunSummary(string Workflow, string Id, string Status, IRead
 /// <param name="Error">Why it failed, or the reason given for cancelling it.</param>
 /// <param name="CanResume">Whether the run can be resumed: it is stuck, or it failed and no step was compensated.</param>
 public sealed record RunView(
-    string Workflow, string Id, long Version, string Status, long Revision, JsonElement? Input, DateTimeOffset StartedAt, DateTimeOffset? EndedAt, string? Error, bool CanResume, IReadOnlyList<StepView> Steps)
+    string Workflow, string Id, long Version, string Status, long Revision, JsonElement? Input,
+    DateTimeOffset StartedAt, DateTimeOffset? EndedAt, string? Error, bool CanResume, IReadOnlyList<StepView> Steps)
 {
     /// <summary>
     /// The value for <c>If-Match</c> in a cancellation that must fail if the status has changed or another step has

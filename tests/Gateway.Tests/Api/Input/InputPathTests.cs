@@ -31,7 +31,8 @@ public sealed class InputPathTests
         var purge = Routes.Queue("q") + "/purge";
 
         (await cluster.Api.PostAsync(purge, """{"state":"ready","ids":[1]}""")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "ids");
-        (await cluster.Api.PostAsync(purge + "?dry-run", """{"state":"ready"}""")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "dry-run");
+        (await cluster.Api.PostAsync(purge + "?dry-run", """{"state":"ready"}"""))
+            .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "dry-run");
 
         Assert.Equal(0, (await cluster.Api.GetAsync(Routes.Approvals)).Ok()["items"].GetArrayLength());
     }

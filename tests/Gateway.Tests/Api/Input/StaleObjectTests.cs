@@ -118,7 +118,8 @@ public sealed class StaleObjectTests(ClusterFixture cluster)
 
     private string Route(string path) => $"/api/v1/{path.Replace("*", _name)}";
 
-    private async Task<JsonNode> GetAsync(string path) => JsonNode.Parse((await cluster.Api.GetAsync(Route(path))).Ok().Text)!;
+    private async Task<JsonNode> GetAsync(string path) =>
+        JsonNode.Parse((await cluster.Api.GetAsync(Route(path))).Ok().Text)!;
 
     private async Task<JsonNode> PutAsync(string path, string body) =>
         JsonNode.Parse((await cluster.Api.PutAsync(Route(path), body)).Ok().Text)!;

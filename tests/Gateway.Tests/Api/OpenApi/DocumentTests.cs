@@ -273,7 +273,8 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
             [
                 "amount", "cache", "candidate", "collection", "consumer", "counter", "delayMs", "delta", "election", "expiresAt", "expiresInMs",
                 "fencingToken", "from", "id", "ifRevision",
-                "ifValue", "key", "lock", "max", "memo", "messages", "min", "op", "owner", "payload", "pending", "queue", "receipts", "rev", "revision", "sessionId", "to",
+                "ifValue", "key", "lock", "max", "memo", "messages", "min", "op", "owner", "payload", "pending",
+                "queue", "receipts", "rev", "revision", "sessionId", "to",
                 "topic", "ttlMs", "value", "visibilityMs",
             ],
             Schema("Operation").GetProperty("properties").EnumerateObject().Select(member => member.Name).Order(StringComparer.Ordinal));

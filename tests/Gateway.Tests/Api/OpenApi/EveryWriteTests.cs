@@ -38,7 +38,9 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
         Assert.InRange(staleCount, Writes.Count() * 2 / 3, Writes.Count());
     }
 
-    /// <summary>A write that looks at its key finds that another request has used it. One that succeeds has ignored it.</summary>
+    /// <summary>
+    /// A write that looks at its key finds that another request has used it. One that succeeds has ignored it.
+    /// </summary>
     [Fact]
     public async Task Write_WithTheKeyOfAnotherRequest_IsRefused()
     {

@@ -183,7 +183,8 @@ internal sealed class SyncModel
         }
     }
 
-    private static void CheckPreview(ModelRegion region, CommandResult result, ConflictView? view, IReadOnlyList<ConflictWrite>? writes)
+    private static void CheckPreview(
+        ModelRegion region, CommandResult result, ConflictView? view, IReadOnlyList<ConflictWrite>? writes)
     {
         if (result is RegionResult.ConflictSettled)
         {
@@ -195,7 +196,9 @@ internal sealed class SyncModel
     /// <summary>A client acts on what it read, possibly long ago, in another region, or for the second time.</summary>
     private void Decide(ModelRegion region, ReadConflict read)
     {
-        var preview = region.State.Regions.Conflicts.Get(read.Id) is { } known ? ConflictViews.Of(region.State, known) : null;
+        var preview = region.State.Regions.Conflicts.Get(read.Id) is { } known
+            ? ConflictViews.Of(region.State, known)
+            : null;
         if (_random.Next(4) == 0)
         {
             var undone = region.Apply(new ConflictUndo(read.Id));

@@ -9,7 +9,9 @@ using Quorate.Gateway.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 
-/// <summary>A version that loses a conflict is kept until a resolution, unless its collection has chosen otherwise.</summary>
+/// <summary>
+/// A version that loses a conflict is kept until a resolution, unless its collection has chosen otherwise.
+/// </summary>
 public sealed partial class UnseenWriteTests
 {
     private static readonly CollectionCreate Discarding =
@@ -53,7 +55,8 @@ public sealed partial class UnseenWriteTests
         Exchange();
 
         Assert.Equal(0, _us.State.Regions.Conflicts.Open);
-        Assert.Equal(values, _us.State.Documents.Get(Name)!.Range("").Select(document => ModelRegion.Text(document.Value)));
+        Assert.Equal(
+            values, _us.State.Documents.Get(Name)!.Range("").Select(document => ModelRegion.Text(document.Value)));
     }
 
     [Fact]

@@ -10,7 +10,9 @@ public sealed partial class AccessTable
     private static readonly AccessKind[] EndInvitations =
         [AccessKind.Invitation, AccessKind.Passkey, AccessKind.Password];
 
-    /// <summary>The commands that delete what a format before <see cref="Formats.LogRules.EndsStaleAccess"/> left.</summary>
+    /// <summary>
+    /// The commands that delete what a format before <see cref="Formats.LogRules.EndsStaleAccess"/> left.
+    /// </summary>
     public List<Command> Leftovers(HlcTimestamp now)
     {
         var commands = new List<Command>();

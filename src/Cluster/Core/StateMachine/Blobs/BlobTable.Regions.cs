@@ -88,7 +88,8 @@ public sealed partial class BlobTable
     }
 
     /// <summary>
-    /// The chunks of all blobs and uploads, of arriving blobs, and of the losing blobs that a resolution can still select.
+    /// The chunks of all blobs and uploads, of arriving blobs, and of the losing blobs that a resolution can still
+    /// select.
     /// This region may never have received those of the last two.
     /// </summary>
     public List<Digest> ChunksToBackUp() => [.. _references.All().Select(pair => pair.Key)];

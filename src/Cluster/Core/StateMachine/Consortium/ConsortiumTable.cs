@@ -46,7 +46,9 @@ public sealed class ConsortiumTable : StateTable
 
     public bool IsFounded { get; private set; }
 
-    /// <summary>Whether this is a Byzantine cluster with the rules of <see cref="Formats.LogRules.IsolatesMembers"/>.</summary>
+    /// <summary>
+    /// Whether this is a Byzantine cluster with the rules of <see cref="Formats.LogRules.IsolatesMembers"/>.
+    /// </summary>
     public bool IsolatesMembers => IsFounded && _state.Formats.Rules.IsolatesMembers;
 
     public Roster Roster { get; private set; } = Roster.Empty;

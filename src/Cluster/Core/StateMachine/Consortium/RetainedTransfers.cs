@@ -27,7 +27,9 @@ internal sealed class RetainedTransfers(ClusterState state) : IRetainedTransfers
     /// <summary>The member whose procedure call is being applied. A grant lets it debit another member's account, but not evict that member's ids.</summary>
     public string? Caller { get; set; }
 
-    /// <summary>Together with the journal's minimum, an eighth of the quota. The cluster has no share for its markers.</summary>
+    /// <summary>
+    /// Together with the journal's minimum, an eighth of the quota. The cluster has no share for its markers.
+    /// </summary>
     private long MaxBytes =>
         Math.Max((state.Quota.Bytes / 32 * 3) - state.Ledger.EvictedIds.BytesOf(EvictedTransferIds.Cluster), 0);
 

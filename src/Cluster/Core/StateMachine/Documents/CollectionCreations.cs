@@ -15,7 +15,8 @@ internal sealed class CollectionCreations
     private readonly CowTree<string, Entry> _byName = new(StringComparer.Ordinal);
 
     /// <summary>Oldest first.</summary>
-    public IReadOnlyList<Creation> Of(string collection) => _byName.TryGet(collection, out var entry) ? entry.Creations : [];
+    public IReadOnlyList<Creation> Of(string collection) =>
+        _byName.TryGet(collection, out var entry) ? entry.Creations : [];
 
     /// <param name="createdAt">The collection's latest creation, whose own change may still be on its way.</param>
     /// <param name="droppedAt">Its latest drop, which has cancelled the earlier creations.</param>

@@ -16,7 +16,8 @@ internal static class DocumentFormat
             .Add(
                 124,
                 (ref reader) => new CollectionCreate(reader.String(), reader.OneOf<ConflictStrategy>()) { Losers = reader.OneOf<LoserPolicy>() },
-                (writer, create) => writer.String(create.Collection).Byte((byte)create.Strategy).Byte((byte)create.Losers),
+                (writer, create) =>
+                    writer.String(create.Collection).Byte((byte)create.Strategy).Byte((byte)create.Losers),
                 when: create => create.Losers != LoserPolicy.Default,
                 since: 12)
             .Add(121, (ref reader) => new CollectionDrop(reader.String()), (writer, drop) => writer.String(drop.Collection))

@@ -89,7 +89,9 @@ public sealed partial class DocumentTable
                 : AcceptVersion(Get(change.Collection)!, change, guarded, context);
         }
 
-        return _ownDrops.Judge(change, context) is { } droppedAt ? KeepAfter(droppedAt, change, context) : AcceptOutcome.Stale;
+        return _ownDrops.Judge(change, context) is { } droppedAt
+            ? KeepAfter(droppedAt, change, context)
+            : AcceptOutcome.Stale;
     }
 
     private AcceptOutcome AcceptDropWithHistory(ChangeEvent drop, bool guarded, in ApplyContext context)

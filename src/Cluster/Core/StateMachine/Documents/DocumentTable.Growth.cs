@@ -18,7 +18,9 @@ public sealed partial class DocumentTable
 
     /// <summary>A change of another region.</summary>
     internal long Growth(ChangeEvent change) =>
-        change.Key is { } key ? Growth(change.Collection, key, change.Version?.Value) + GrowthOfConflicts(change, key) : 0;
+        change.Key is { } key
+            ? Growth(change.Collection, key, change.Version?.Value) + GrowthOfConflicts(change, key)
+            : 0;
 
     /// <summary>Open conflicts are never evicted, so a full region must not accept more of them.</summary>
     private long GrowthOfConflicts(ChangeEvent change, string key)
@@ -30,7 +32,8 @@ public sealed partial class DocumentTable
 
         if (change.Settlement is { } settlement)
         {
-            var isNew = settlement.Kind == SettlementKind.Overwritten && regions.Conflicts.Get(settlement.Conflict) is null;
+            var isNew = settlement.Kind == SettlementKind.Overwritten
+                && regions.Conflicts.Get(settlement.Conflict) is null;
             return isNew ? change.Cost : 0;
         }
 

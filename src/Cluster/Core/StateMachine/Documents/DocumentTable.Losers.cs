@@ -12,7 +12,9 @@ public sealed partial class DocumentTable
 {
     private readonly CollectionCreations _creations = new();
 
-    /// <summary>Whether the document was written after an open conflict, whose resolution then keeps that write.</summary>
+    /// <summary>
+    /// Whether the document was written after an open conflict, whose resolution then keeps that write.
+    /// </summary>
     public static bool HasLaterWrite(Conflict conflict, VersionSet versions) =>
         conflict.IsKept && WasWrittenSince(conflict, versions);
 
@@ -54,10 +56,12 @@ public sealed partial class DocumentTable
     private HlcTimestamp DroppedAt(string collection) => _set.Dropped(collection)?.At ?? HlcTimestamp.Zero;
 
     /// <summary>The conflicts of a dropped collection cannot be resolved, so they are not kept open.</summary>
-    private bool Discards(string name) => Get(name) is { } collection ? DiscardsLosers(collection) : _set.Dropped(name) is not null;
+    private bool Discards(string name) =>
+        Get(name) is { } collection ? DiscardsLosers(collection) : _set.Dropped(name) is not null;
 
     private IEnumerable<string> Discarding() =>
-        Own.Select(collection => collection.Name).Concat(_set.AllDropped().Select(dropped => dropped.Name)).Where(Discards);
+        Own.Select(collection => collection.Name).Concat(_set.AllDropped().Select(dropped => dropped.Name))
+            .Where(Discards);
 
     /// <summary>Call it after anything that can create or drop a collection.</summary>
     private void UpdateKept(string collection, in ApplyContext context)
@@ -117,7 +121,8 @@ public sealed partial class DocumentTable
             foreach (var at in _creations.Of(existing.Name).Select(each => each.At).Append(existing.CreatedAt).Distinct().ToList())
             {
                 NoteCreation(existing.Name, at, discards: true);
-                regions.Offer(_ => CreationOf(existing.Name, existing.Strategy, new Creation(at, Discards: true)), context);
+                regions.Offer(
+                    _ => CreationOf(existing.Name, existing.Strategy, new Creation(at, Discards: true)), context);
             }
 
             UpdateKept(existing.Name, context);
@@ -150,7 +155,8 @@ public sealed partial class DocumentTable
     }
 
     /// <summary>Writes the document's value again, because a settlement replicates only with a new version.</summary>
-    private void Rewrite(DocumentCollection collection, Conflict conflict, SettlementKind kind, string? reason, in ApplyContext context)
+    private void Rewrite(
+        DocumentCollection collection, Conflict conflict, SettlementKind kind, string? reason, in ApplyContext context)
     {
         var value = CurrentValue(collection, conflict.Key);
 
@@ -186,7 +192,9 @@ public sealed partial class DocumentTable
         }
     }
 
-    /// <summary>Opens the conflicts again that <see cref="CloseKept"/> has closed for a drop that is refused here.</summary>
+    /// <summary>
+    /// Opens the conflicts again that <see cref="CloseKept"/> has closed for a drop that is refused here.
+    /// </summary>
     private void ReopenKept(DocumentCollection collection, in ApplyContext context)
     {
         if (!regions.Conflicts.KeepsLosers || collection.Strategy != ConflictStrategy.LastWriterWins)
@@ -197,8 +205,10 @@ public sealed partial class DocumentTable
         var droppedAt = DroppedAt(collection.Name);
         foreach (var conflict in regions.Conflicts.All().Where(each => each.Collection == collection.Name).ToList())
         {
-            var decision = conflict.Settlements.LastOrDefault(record => record.Settlement.Kind != SettlementKind.Overwritten);
-            if (decision?.Settlement is { Kind: SettlementKind.Resolved, Reason: DroppedReason } && decision.Result.At > droppedAt)
+            var decision = conflict.Settlements.LastOrDefault(
+                record => record.Settlement.Kind != SettlementKind.Overwritten);
+            if (decision?.Settlement is { Kind: SettlementKind.Resolved, Reason: DroppedReason }
+                && decision.Result.At > droppedAt)
             {
                 Rewrite(collection, conflict, SettlementKind.Undone, context.Reason, context);
             }

@@ -38,7 +38,8 @@ public sealed partial class DocumentTable
         return PreviewVersions(collection, conflict);
     }
 
-    private OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewVersions(DocumentCollection collection, Conflict conflict)
+    private OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewVersions(
+        DocumentCollection collection, Conflict conflict)
     {
         var kept = KeptByFork(conflict);
         OrderedDictionary<string, ReadOnlyMemory<byte>?> writes = new() { [conflict.Key] = kept?.Value };
@@ -50,7 +51,8 @@ public sealed partial class DocumentTable
         return writes;
     }
 
-    private OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewCopies(DocumentCollection collection, Conflict conflict)
+    private OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewCopies(
+        DocumentCollection collection, Conflict conflict)
     {
         OrderedDictionary<string, ReadOnlyMemory<byte>?> writes = new() { [conflict.Key] = CurrentValue(collection, conflict.Key) };
         foreach (var (name, version) in CopiesOfLosers(collection, conflict))

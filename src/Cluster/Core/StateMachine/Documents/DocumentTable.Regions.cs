@@ -113,7 +113,8 @@ public sealed partial class DocumentTable
     }
 
     /// <summary>Changes the writers and clocks of a document's versions. Their values and revisions must stay.</summary>
-    internal void ReplaceVersions(string name, string key, Func<DocumentVersion, DocumentVersion> replace, in ApplyContext context)
+    internal void ReplaceVersions(
+        string name, string key, Func<DocumentVersion, DocumentVersion> replace, in ApplyContext context)
     {
         if (Get(name) is not { } collection)
         {
@@ -122,7 +123,8 @@ public sealed partial class DocumentTable
 
         var before = collection.Versions(key);
         var after = VersionSet.Of(before.Versions.Select(replace));
-        if (collection.Get(key) is { } shown && after.Versions.FirstOrDefault(version => version.Rev == shown.Rev) is { } same)
+        if (collection.Get(key) is { } shown
+            && after.Versions.FirstOrDefault(version => version.Rev == shown.Rev) is { } same)
         {
             collection.Set(shown with { Region = same.Region, Clock = same.Clock });
         }

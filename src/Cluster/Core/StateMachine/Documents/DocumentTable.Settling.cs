@@ -219,7 +219,8 @@ public sealed partial class DocumentTable
             ? new Settlement(
                 Conflict.IdOf(collection.Name, document.Key, seen), collection.Strategy, SettlementKind.Resolved, seen.Versions, document.Region, context.Reason)
             : null;
-        if (before.IsConflict && regions.Conflicts.Get(Conflict.IdOf(collection.Name, document.Key, before)) is { IsKept: true })
+        if (before.IsConflict
+            && regions.Conflicts.Get(Conflict.IdOf(collection.Name, document.Key, before)) is { IsKept: true })
         {
             // Refusing a deletion decides nothing about the versions that had lost before it.
             settlement = Overwriting(collection, document.Key, seen) ?? Overwriting(collection, document.Key, before);

@@ -100,7 +100,8 @@ internal sealed class RegionRecovery(
             .ToList();
         foreach (var (document, dot) in kept)
         {
-            documents.ReplaceVersions(document.Collection, document.Key, version => Renamed(version, former, dot), context);
+            documents.ReplaceVersions(
+                document.Collection, document.Key, version => Renamed(version, former, dot), context);
         }
 
         var byDocument = kept.ToDictionary(each => each.Document, each => each.Dot);

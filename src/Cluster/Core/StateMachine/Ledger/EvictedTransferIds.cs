@@ -33,7 +33,9 @@ internal sealed class EvictedTransferIds
         {
             if (_byPayer.GetValueAtIndex(i).Find(marker) is { } known)
             {
-                return known == marker ? new LedgerResult.AlreadyApplied(transfer.Id) : new LedgerResult.IdReused(transfer.Id);
+                return known == marker
+                    ? new LedgerResult.AlreadyApplied(transfer.Id)
+                    : new LedgerResult.IdReused(transfer.Id);
             }
         }
 

@@ -76,8 +76,11 @@ public sealed record LedgerTransfer(string Id, string From, string To, long Amou
     internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) =>
         state.Ledger.RefuseNewId(this, state, context.Over);
 
-    /// <summary>Skips <see cref="Refusal"/>: an earlier transfer of the transaction may have taken the last room.</summary>
-    internal override CommandResult Carry(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this, context);
+    /// <summary>
+    /// Skips <see cref="Refusal"/>: an earlier transfer of the transaction may have taken the last room.
+    /// </summary>
+    internal override CommandResult Carry(ClusterState state, in ApplyContext context) =>
+        state.Ledger.Apply(this, context);
 
     internal override void Declare(Footprint footprint)
     {

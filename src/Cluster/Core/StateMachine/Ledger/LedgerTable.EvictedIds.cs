@@ -2,7 +2,9 @@ using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Ledger;
 
-/// <summary>When the ids of evicted transfers get a marker, and when the markers leave no room for new transfers.</summary>
+/// <summary>
+/// When the ids of evicted transfers get a marker, and when the markers leave no room for new transfers.
+/// </summary>
 public sealed partial class LedgerTable
 {
     /// <summary>A Byzantine cluster retains its transfers by payer, and marks them when it evicts them there.</summary>
@@ -14,7 +16,9 @@ public sealed partial class LedgerTable
         }
     }
 
-    /// <summary>The result of a new transfer whose id could not be remembered; null if there is room. Changes nothing.</summary>
+    /// <summary>
+    /// The result of a new transfer whose id could not be remembered; null if there is room. Changes nothing.
+    /// </summary>
     internal CommandResult.DeduplicationFull? RefuseNewId(LedgerTransfer transfer, ClusterState state, LeaseTime now)
     {
         if (EvictedIds.Count == 0)

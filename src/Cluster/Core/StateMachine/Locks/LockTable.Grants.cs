@@ -109,7 +109,8 @@ public sealed partial class LockTable
     /// those may be waiting for other locks. Skipping them can change the order of grants within an entry, so older formats do not.
     /// </summary>
     private bool MayUnblock(string name, LockMode left, in ApplyContext context) =>
-        left != LockMode.Shared || !context.Rules.AdmitsManyWaiters || Get(name)?.Waits is [{ Mode: not LockMode.Shared }, ..];
+        left != LockMode.Shared || !context.Rules.AdmitsManyWaiters
+            || Get(name)?.Waits is [{ Mode: not LockMode.Shared }, ..];
 
     /// <summary>What a waiting request is to get, when it can have it now; null when another of its locks is not free.</summary>
     private IReadOnlyList<LockPart>? PartsOf(LockWait wait, LockState state)

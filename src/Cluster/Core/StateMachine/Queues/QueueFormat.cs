@@ -135,7 +135,8 @@ internal static class QueueFormat
     private static KeyValuePair<string, string> ReadHeader(ref ByteReader reader) => new(reader.String(), reader.String());
 
     /// <summary>The form with <see cref="QueueBulkCommand.AsOf"/>, which follows the bytes of the plain form.</summary>
-    private static void AddBounded<T>(TaggedFormat<Command> commands, byte tag, Reader<T> read, Action<ByteWriter, T> write)
+    private static void AddBounded<T>(
+        TaggedFormat<Command> commands, byte tag, Reader<T> read, Action<ByteWriter, T> write)
         where T : QueueBulkCommand
     {
         commands.Add<T>(

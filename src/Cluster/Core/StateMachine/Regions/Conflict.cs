@@ -92,15 +92,20 @@ public sealed record Conflict(
             return region;
         }
 
-        var writers = Versions.Versions.Select(version => version.Region).Where(each => WriterId.RegionOf(each) == region);
+        var writers = Versions.Versions.Select(version => version.Region)
+            .Where(each => WriterId.RegionOf(each) == region);
         return writers.Distinct().Count() > 1 ? writer : region;
     }
 
-    /// <summary>The latest version of the writer that <see cref="NameOf"/> shows by this name; null if it has none.</summary>
+    /// <summary>
+    /// The latest version of the writer that <see cref="NameOf"/> shows by this name; null if it has none.
+    /// </summary>
     public DocumentVersion? VersionOf(string name) => Versions.From(name)
         ?? Versions.Versions.Where(version => WriterId.RegionOf(version.Region) == name).Max(DocumentVersion.ByTime);
 
-    /// <summary>Whether a version has lost that no standing decision has seen. An ordinary write is no decision.</summary>
+    /// <summary>
+    /// Whether a version has lost that no standing decision has seen. An ordinary write is no decision.
+    /// </summary>
     internal bool IsUndecided()
     {
         var decisions = Settlements.Where(record => record.Settlement.Kind != SettlementKind.Overwritten).ToList();

@@ -28,7 +28,9 @@ public sealed partial class ConflictTable
     /// <summary>False before log format 12, and in a cluster that is no region.</summary>
     internal bool KeepsLosers { get; private set; }
 
-    /// <summary>Runs when a conflict between blobs begins (true) or ceases to be the only holder of its versions.</summary>
+    /// <summary>
+    /// Runs when a conflict between blobs begins (true) or ceases to be the only holder of its versions.
+    /// </summary>
     internal Action<Conflict, bool>? OnBlobsHeld { get; set; }
 
     /// <summary>The part of <see cref="Size"/> that <see cref="Shorten"/> can evict.</summary>
@@ -37,7 +39,8 @@ public sealed partial class ConflictTable
     /// <summary>A kept conflict of a document that was written since; null if there is none.</summary>
     public string? KeptOf(string collection, string key) => _kept.Count == 0
         ? null
-        : _kept.GetViewBetween((collection, key, ""), (collection, key, "\uffff")).Select(item => item.Id).FirstOrDefault();
+        : _kept.GetViewBetween((collection, key, ""), (collection, key, "\uffff")).Select(item => item.Id)
+        .FirstOrDefault();
 
     /// <summary>The kept conflicts of the documents that were written since.</summary>
     internal List<Conflict> KeptIn(string collection) =>
@@ -106,7 +109,8 @@ public sealed partial class ConflictTable
 
     private bool Keeps(Conflict conflict)
     {
-        if (!KeepsLosers || conflict.Strategy != ConflictStrategy.LastWriterWins || _discarding.Contains(conflict.Collection))
+        if (!KeepsLosers || conflict.Strategy != ConflictStrategy.LastWriterWins
+            || _discarding.Contains(conflict.Collection))
         {
             return false;
         }

@@ -30,6 +30,8 @@ public sealed record Settlement(
 {
     public const int MaxReason = 1024;
 
-    /// <summary>Marks a write over a conflict between blobs after which the content of its versions is still stored.</summary>
+    /// <summary>
+    /// Marks a write over a conflict between blobs after which the content of its versions is still stored.
+    /// </summary>
     internal const string BlobsKeptReason = "The blob was written again. The conflicting versions are kept.";
 }

@@ -13,7 +13,9 @@ public sealed record KeyedReply(string Key, long Index, LeaseTime At, ReadOnlyMe
     /// <summary>What it counts for in <see cref="RetryTable.MaxBytes"/>: the length of the answer, and a share for everything around it.</summary>
     internal long Bytes { get; init; }
 
-    /// <summary>Its marker, if a lookup has computed it. That saves a second hash, and is not part of the state.</summary>
+    /// <summary>
+    /// Its marker, if a lookup has computed it. That saves a second hash, and is not part of the state.
+    /// </summary>
     internal Marker? Marker { get; init; }
 }
 
@@ -103,7 +105,9 @@ public sealed class RetryTable : StateTable
         marker = null;
         if (_replies.TryGet(key, out var reply))
         {
-            return reply.Fingerprint.Span.SequenceEqual(fingerprint.Span) ? reply.Result : new CommandResult.IdempotencyKeyReused();
+            return reply.Fingerprint.Span.SequenceEqual(fingerprint.Span)
+                ? reply.Result
+                : new CommandResult.IdempotencyKeyReused();
         }
 
         if (_evicted.Count == 0)
@@ -204,11 +208,14 @@ public sealed class RetryTable : StateTable
 
     private KeyedReply Oldest()
     {
-        var isWaiting = _finalByAge.Count == 0 || (_waitingByAge.Count > 0 && _waitingByAge.First.Key < _finalByAge.First.Key);
+        var isWaiting = _finalByAge.Count == 0
+            || (_waitingByAge.Count > 0 && _waitingByAge.First.Key < _finalByAge.First.Key);
         return FirstOf(isWaiting ? _waitingByAge : _finalByAge);
     }
 
-    /// <summary>A waiting request keeps its result longest, because its retry needs the ticket to rejoin the wait.</summary>
+    /// <summary>
+    /// A waiting request keeps its result longest, because its retry needs the ticket to rejoin the wait.
+    /// </summary>
     private KeyedReply NextToEvict()
     {
         var isWaiting = _finalByAge.Count == 0 || _waitingByAge.Count > Capacity / 4 * 3;

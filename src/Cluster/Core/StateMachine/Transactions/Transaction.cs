@@ -18,7 +18,9 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
     /// <summary>Whether an operation has a condition, whose failure refuses the whole transaction.</summary>
     internal override bool ExpectsRevision => Then.Concat(Else).Any(command => command.ExpectsRevision);
 
-    /// <summary>Whether a command may be an operation. Commands that wait, or concern sessions or nodes, may not.</summary>
+    /// <summary>
+    /// Whether a command may be an operation. Commands that wait, or concern sessions or nodes, may not.
+    /// </summary>
     public static bool Allows(Command command) => command.Claims is not null;
 
     /// <summary>

@@ -38,7 +38,8 @@ public partial class BulkResolve
     /// <summary>Selects only the conflicts of the dry run, as they were then.</summary>
     private ResolveConflictsRequest Planned => Request with
     {
-        ExpectedRevs = (_plan?.Items ?? []).Where(item => item.Rev is not null).ToDictionary(item => item.Id, item => item.Rev!),
+        ExpectedRevs = (_plan?.Items ?? []).Where(item => item.Rev is not null)
+            .ToDictionary(item => item.Id, item => item.Rev!),
     };
 
     protected override void OnParametersSet()

@@ -18,7 +18,8 @@ public partial class ConflictPage
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, Topics.Conflicts];
 
     /// <summary>The result of a resolution or an undo holds only until this changes.</summary>
-    private (string?, string?, int?) Version => (_conflict?.Status, _conflict?.Current?.Rev, _conflict?.Settlements.Count);
+    private (string?, string?, int?) Version =>
+        (_conflict?.Status, _conflict?.Current?.Rev, _conflict?.Settlements.Count);
 
     protected override async Task OnParametersSetAsync()
     {

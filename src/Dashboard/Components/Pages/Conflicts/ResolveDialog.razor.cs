@@ -37,7 +37,8 @@ public partial class ResolveDialog
             return Curl.Write("POST", $"{Routes.Conflict(Conflict.Id)}/resolve", request, reason);
         }
 
-        return Curl.Write("POST", Addresses.With($"{Routes.Conflict(Conflict.Id)}/undo", ("rev", Chosen.Rev)), reason: reason);
+        return Curl.Write(
+            "POST", Addresses.With($"{Routes.Conflict(Conflict.Id)}/undo", ("rev", Chosen.Rev)), reason: reason);
     }
 
     private async Task ResolveAsync(string? reason)

@@ -92,7 +92,8 @@ public partial class MessageActDialog(CurrentUser user)
         return approvals.Items
             .Where(approval => approval.Account == account)
             .Select(PlannedChanges.PurgeOf)
-            .LastOrDefault(purge => purge?.Queue == Name && purge.Request.State == State && purge.Request.AsOf is not null)
+            .LastOrDefault(
+                purge => purge?.Queue == Name && purge.Request.State == State && purge.Request.AsOf is not null)
             ?.Request;
     }
 

@@ -46,11 +46,15 @@ public partial class SystemDialog
 
     private bool IsReady => Name != "" && !IsTaken && Setting is null && (Tested?.ReadAt is not null || MayStayUnread);
 
-    /// <summary>As in the gateway, an edit needs no successful test if it keeps the connection, or during an outage.</summary>
-    private bool MayStayUnread => _stored is not null && (_form.Target == SystemForm.Of(_stored.ConnectionString).Target || StaysDown);
+    /// <summary>
+    /// As in the gateway, an edit needs no successful test if it keeps the connection, or during an outage.
+    /// </summary>
+    private bool MayStayUnread =>
+        _stored is not null && (_form.Target == SystemForm.Of(_stored.ConnectionString).Target || StaysDown);
 
     private bool StaysDown =>
-        Edited is { Freshness: SystemFreshness.Down } && Tested is { Freshness: SystemFreshness.Down } && Tested.Address == Edited.Address;
+        Edited is { Freshness: SystemFreshness.Down } && Tested is { Freshness: SystemFreshness.Down }
+            && Tested.Address == Edited.Address;
 
     private string? Findings => Tested switch
     {

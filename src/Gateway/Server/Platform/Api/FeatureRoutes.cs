@@ -13,7 +13,8 @@ internal static class FeatureRoutesExtensions
     private static readonly ProblemKind[] Writing =
     [
         ApiProblems.InvalidArgument, ApiProblems.SessionNotFound, ApiProblems.StaleToken, ApiProblems.SequenceTooOld,
-        ApiProblems.IdempotencyKeyReused, ApiProblems.ResultUnavailable, ApiProblems.NoQuorum, ApiProblems.ClusterUpgrading,
+        ApiProblems.IdempotencyKeyReused, ApiProblems.ResultUnavailable, ApiProblems.NoQuorum,
+        ApiProblems.ClusterUpgrading,
         ApiProblems.Overloaded, ApiProblems.DiskFull, ApiProblems.QuotaExceeded,
         OwnNodes.Needed, ConsortiumRoutes.Needed, ConsortiumRoutes.MemberDenied, ConsortiumRoutes.AgreementRequired, ConsortiumRoutes.MotionConflict,
     ];

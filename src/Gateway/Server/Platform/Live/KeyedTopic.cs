@@ -17,7 +17,9 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     /// <summary>Items in a snapshot.</summary>
     private const int MaxItems = 1000;
 
-    /// <summary>Each message counts the items of a part. This exceeds a snapshot, so a cut one never looks whole.</summary>
+    /// <summary>
+    /// Each message counts the items of a part. This exceeds a snapshot, so a cut one never looks whole.
+    /// </summary>
     private const int MaxCounted = 10 * MaxItems;
 
     private static readonly string[] Whole = [""];

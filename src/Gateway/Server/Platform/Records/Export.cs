@@ -30,7 +30,9 @@ internal static class Export
         Func<IReadOnlyList<TimeGap>?>? findGaps = null)
     {
         var format = QueryFilters.Word(context, "format", Formats) ?? Formats[0];
-        var columns = format == "csv" ? ColumnsOf(type, context.RequestServices.GetService<IConsortium>() is not null) : null;
+        var columns = format == "csv"
+            ? ColumnsOf(type, context.RequestServices.GetService<IConsortium>() is not null)
+            : null;
         if (findGaps is not null && MissingRecords.AreAccepted(context))
         {
             findGaps = null;

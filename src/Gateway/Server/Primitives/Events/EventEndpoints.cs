@@ -19,13 +19,15 @@ internal static class EventEndpoints
         var events = routes.MapGroup("")
             .WithTag("Events", "A publish-subscribe event bus with topic patterns, routing rules and replay.")
             .Needs(AccessAreas.Events);
-        events.MapQuery(Routes.Events, ListEvents, RecordReader.Unavailable, ApiProblems.PositionExpired, MissingRecords.Kind)
+        events.MapQuery(
+            Routes.Events, ListEvents, RecordReader.Unavailable, ApiProblems.PositionExpired, MissingRecords.Kind)
             .WithMetadata(MissingRecords.PartialDoc).NeedsPartOf(AccessAreas.Events);
         events.MapCommand(HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent, ApiProblems.InsufficientFunds)
             .AcceptsBack(typeof(BusEventView));
         events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);
         events.MapQuery(Routes.EventRouting, GetEventRouting).NeedsPartOf(AccessAreas.Events);
-        events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch).NeedsPartOf(AccessAreas.Events, AccessLevels.Manage)
+        events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch)
+            .NeedsPartOf(AccessAreas.Events, AccessLevels.Manage)
             .WithMetadata(new RevisionMember("version"));
     }
 
@@ -86,7 +88,8 @@ internal static class EventEndpoints
             await FenceCheck.RequireAsync(headers.Options.Fence, context);
             var targets = bus.PublishLocal(name, payload, headers.Options.Reason);
             var dropped = !targets.Contains(name);
-            return new PublishEventResponse(name, EventScopes.Local, Id: null, dropped, targets.Count - (dropped ? 0 : 1));
+            return new PublishEventResponse(
+                name, EventScopes.Local, Id: null, dropped, targets.Count - (dropped ? 0 : 1));
         }
     }
 

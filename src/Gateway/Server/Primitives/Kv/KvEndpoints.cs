@@ -17,7 +17,8 @@ internal static class KvEndpoints
             .WithTags("Key-value").WithMetadata(new ChangesNothing()).NeedsAccount()
             .Rejects(RouteInput.Behaviors, RouteInput.Lifetimes).AcceptsBack(typeof(KeyView));
         keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag();
-        keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag()
+        keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds)
+            .AnswersWithETag()
             .WithMetadata(new RevisionMember("revision", Other: "version"));
         keys.MapCommand(HttpMethods.Delete, "/{key}", DeleteKey, KvProblems.KeyNotFound, ApiProblems.RevisionMismatch);
         keys.MapQuery("/{key}/history", ListKeyRevisions, KvProblems.KeyNotFound);

@@ -21,7 +21,8 @@ internal static class StateEndpoints
             .WithTag("Shared state", "Versioned values that processes share and update with compare-and-swap.")
             .Needs(AccessAreas.Keys, within: Prefix);
         state.MapQuery("", GetState, KvProblems.KeyNotFound).AnswersWithETag();
-        state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag()
+        state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds)
+            .AnswersWithETag()
             .WithMetadata(new RevisionMember("version"));
     }
 

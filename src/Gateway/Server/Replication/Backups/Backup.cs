@@ -9,8 +9,10 @@ using Quorate.Node.Storage;
 namespace Quorate.Gateway.Backups;
 
 /// <summary>
-/// A backup is a consistent, checksummed snapshot, followed in one archive by the chunks of all blobs (<see cref="BackupArchive"/>).
-/// The snapshot is written to a temporary file first, so that a slow download holds up nothing and a failure is an error instead of half a file.
+/// A backup is a consistent, checksummed snapshot, followed in one archive by the chunks of all blobs
+/// (<see cref="BackupArchive"/>).
+/// The snapshot is written to a temporary file first, so that a slow download holds up nothing and a failure is an
+/// error instead of half a file.
 /// </summary>
 internal static class Backup
 {
@@ -27,8 +29,10 @@ internal static class Backup
     private static readonly SharedRecords<Stamp> Downloads = new(RecordBudget.BackupDownloads);
 
     /// <summary>
-    /// Downloads a backup: an archive with a consistent snapshot of the entire replicated state, taken after the request arrives, and the content
-    /// of all blobs. A completed download clears the <c>backup_old</c> alert, unless <c>blobs</c> or <c>record</c> is false.
+    /// Downloads a backup: an archive with a consistent snapshot of the entire replicated state, taken after the
+    /// request arrives, and the content
+    /// of all blobs. A completed download clears the <c>backup_old</c> alert, unless <c>blobs</c> or <c>record</c> is
+    /// false.
     /// </summary>
     public static async Task<IResult> GetBackup(
         BackupQuery query, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, TimeProvider time, HttpResponse answer, CancellationToken cancel)
@@ -51,7 +55,8 @@ internal static class Backup
         if (content is null)
         {
             answer.ContentLength = snapshot.Length;
-            return TypedResults.Stream(response => snapshot.CopyToAsync(response, cancel), "application/octet-stream", $"{name}.snapshot");
+            return TypedResults.Stream(
+                response => snapshot.CopyToAsync(response, cancel), "application/octet-stream", $"{name}.snapshot");
         }
 
         return TypedResults.Stream(SendAsync, "application/x-tar", $"{name}.tar");
@@ -67,7 +72,8 @@ internal static class Backup
         {
             if (!HttpMethods.IsHead(answer.HttpContext.Request.Method))
             {
-                await records.TryPutAsync(cluster, record, new Stamp(time.GetUtcNow()), expected: -1, CancellationToken.None);
+                await records.TryPutAsync(
+                    cluster, record, new Stamp(time.GetUtcNow()), expected: -1, CancellationToken.None);
             }
         }
     }
@@ -79,7 +85,8 @@ internal static class Backup
         await cluster.ReadAsync(state => state.AppliedIndex, cancel);
         var counted = Last.VersionOf(cluster).Revision;
         var downloads = Downloads.Revisions(cluster);
-        if (downloads.GetValueOrDefault(PartialDownload) > counted && downloads.GetValueOrDefault(WholeDownload) <= counted)
+        if (downloads.GetValueOrDefault(PartialDownload) > counted
+            && downloads.GetValueOrDefault(WholeDownload) <= counted)
         {
             throw new RefusedRequestException(new ProblemResult(
                 Partial, "Only backups with blobs=false were downloaded since the last one that counted. Download a whole backup."));

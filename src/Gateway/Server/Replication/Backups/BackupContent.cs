@@ -9,7 +9,9 @@ namespace Quorate.Gateway.Backups;
 /// <param name="state">Read only while the instance is created.</param>
 internal sealed class BackupContent(ClusterState state, RegionBlobs region, ChunkBuffers buffers, TimeProvider time)
 {
-    /// <summary>Well below <see cref="BlobOptions.CollectAfter"/>, after which nodes delete the chunks of a deleted blob.</summary>
+    /// <summary>
+    /// Well below <see cref="BlobOptions.CollectAfter"/>, after which nodes delete the chunks of a deleted blob.
+    /// </summary>
     private static readonly TimeSpan KeepEvery = TimeSpan.FromMinutes(2);
 
     private readonly List<BlobManifest> _blobs = [.. state.Blobs.Range("")];
@@ -40,7 +42,9 @@ internal sealed class BackupContent(ClusterState state, RegionBlobs region, Chun
         _chunks.RemoveAll(missing.Contains);
     }
 
-    /// <param name="abort">Breaks the connection, so that the caller cannot take an incomplete archive for a whole one.</param>
+    /// <param name="abort">
+    /// Breaks the connection, so that the caller cannot take an incomplete archive for a whole one.
+    /// </param>
     public async Task WriteAsync(Stream response, FileStream snapshot, Action abort, CancellationToken cancel)
     {
         await using var archive = new TarWriter(response, leaveOpen: true);

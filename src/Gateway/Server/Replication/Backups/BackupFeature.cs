@@ -10,7 +10,8 @@ internal static class BackupFeature
 
     public static IServiceCollection AddBackups(this IServiceCollection services) => services.AddRoutes(routes =>
     {
-        routes.MapQuery(Routes.Backup, Backup.GetBackup, BlobProblems.ContentMissing).WithName("backup").WithTags("Members").Needs(AccessAreas.Everything).WithMetadata(new ActsOnRead())
+        routes.MapQuery(Routes.Backup, Backup.GetBackup, BlobProblems.ContentMissing).WithName("backup")
+            .WithTags("Members").Needs(AccessAreas.Everything).WithMetadata(new ActsOnRead())
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "application/x-tar");
         routes.MapOperation(HttpMethods.Post, Routes.BackupConfirmations, Backup.ConfirmBackup, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, Backup.Partial)
             .WithTag("Members", "Backups and restores. The operations that add and remove nodes are under Cluster.")

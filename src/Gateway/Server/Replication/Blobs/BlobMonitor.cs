@@ -108,7 +108,8 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
         {
             var active = here.Find(transfer => transfer.Kind == BlobTransferKinds.Arrival && transfer.Id == arrival.Id);
             return new BlobTransfer(
-                arrival.Id, BlobTransferKinds.Arrival, arrival.Content.Size, arrival.Received, active?.BytesPerSecond, Times.Of(arrival.StartedAt), active is null,
+                arrival.Id, BlobTransferKinds.Arrival, arrival.Content.Size, arrival.Received, active?.BytesPerSecond,
+                Times.Of(arrival.StartedAt), active is null,
                 WriterId.RegionOf(arrival.Region));
         });
         return [.. uploads.Concat(downloads).Concat(arriving).OrderBy(transfer => transfer.StartedAt)];

@@ -23,7 +23,8 @@ internal static class BlobReadEndpoints
         ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,
             BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
         reading = [.. reading, BlobProblems.BlobChanged];
-        blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable, BlobProblems.ContentMissing])
+        blob.MapOperation(
+            HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable, BlobProblems.ContentMissing])
             .WithMetadata(ETagDoc, RangeDoc, BlobTerms.IfMatchDoc);
 
         // Before the HEAD that comes with every GET: clients know this one by its name.

@@ -130,7 +130,9 @@ internal sealed class ChunkReplicas(Region region) : IDisposable
         return present;
     }
 
-    /// <summary>The chunks that no reachable node has. Each of the others is kept for a while by the first node that has it.</summary>
+    /// <summary>
+    /// The chunks that no reachable node has. Each of the others is kept for a while by the first node that has it.
+    /// </summary>
     public async Task<List<Digest>> FindMissingAsync(List<Digest> chunks, CancellationToken cancel)
     {
         var missing = chunks;

@@ -48,7 +48,9 @@ internal static class CollectionEndpoints
         var view = await documents.ReadAsync(
             state => SystemDocuments.Exists(collection.Value)
                 ? new SystemDocuments(state, documents.Follower).View(collection.Value)
-                : state.Documents.Get(collection.Value) is { } found ? DocumentViews.Of(state, found, documents.Follower) : null,
+                : state.Documents.Get(collection.Value) is { } found
+                    ? DocumentViews.Of(state, found, documents.Follower)
+                    : null,
             cancel);
         return view is null ? DocumentProblems.NoCollection : TypedResults.Ok(view);
     }
@@ -62,7 +64,8 @@ internal static class CollectionEndpoints
         context.Rights().Require(AccessAreas.Documents, AccessLevels.Write, command.Collection);
         return Execute.As(
             async (target, headers, _) =>
-                await precondition.ExecuteAsync(await SupportedAsync(command, target, context.RequestAborted), target, headers, context),
+                await precondition.ExecuteAsync(
+                    await SupportedAsync(command, target, context.RequestAborted), target, headers, context),
             (DocumentResult.CollectionReady ready, LeaseCalendar _) => Made(command, ready.Created, cluster));
     }
 
@@ -75,8 +78,11 @@ internal static class CollectionEndpoints
             (DocumentResult.CollectionDropped dropped) => new DropCollectionResponse(collection.Value, dropped.Documents));
     }
 
-    /// <summary>Until an upgrade is finalized, the log cannot store the choice. The collection then keeps its losers.</summary>
-    private static async Task<CollectionCreate> SupportedAsync(CollectionCreate command, ClusterClient cluster, CancellationToken cancel)
+    /// <summary>
+    /// Until an upgrade is finalized, the log cannot store the choice. The collection then keeps its losers.
+    /// </summary>
+    private static async Task<CollectionCreate> SupportedAsync(
+        CollectionCreate command, ClusterClient cluster, CancellationToken cancel)
     {
         if (command.Losers is LoserPolicy.Default or LoserPolicy.Discard)
         {
@@ -97,7 +103,8 @@ internal static class CollectionEndpoints
 
     private static IEnumerable<CollectionView> Listed(ClusterState state, string? follower, string prefix, string? after)
     {
-        var own = state.Documents.Range(prefix, after).Select(collection => DocumentViews.Of(state, collection, follower));
+        var own = state.Documents.Range(prefix, after)
+            .Select(collection => DocumentViews.Of(state, collection, follower));
         return prefix.StartsWith('_')
             ? SystemDocuments.Names
                 .Where(name => name.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)

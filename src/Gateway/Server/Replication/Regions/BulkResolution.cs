@@ -19,7 +19,8 @@ internal static class BulkResolution
     public sealed record Step(ConflictResolve? Command, ResolvedConflict Plan);
 
     /// <param name="revs">Limits the result to these ids; null for all.</param>
-    public static IEnumerable<Conflict> Find(ClusterState state, ConflictQuery query, IReadOnlyDictionary<string, string>? revs) =>
+    public static IEnumerable<Conflict> Find(
+        ClusterState state, ConflictQuery query, IReadOnlyDictionary<string, string>? revs) =>
         query.Find(state.Regions.Conflicts, after: null).Where(conflict => revs?.ContainsKey(conflict.Id) != false);
 
     /// <param name="choice">As <see cref="ConflictRequests.Choice"/> made it.</param>
@@ -43,7 +44,8 @@ internal static class BulkResolution
         var rev = ConflictViews.RevOf(state, conflict) ?? RevOf(state, conflict);
         if (expected is not null && expected != rev)
         {
-            return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, ChangedSince));
+            return new Step(
+                null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, ChangedSince));
         }
 
         var chosen = choice.Choice switch

@@ -28,7 +28,8 @@ internal static class ConflictEndpoints
             RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict, ApiProblems.OutboxFull);
         conflicts.MapCommand(
             HttpMethods.Post, Routes.Conflicts + "/{id}/undo", UndoConflict,
-            RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict, RegionProblems.NothingToUndo, ApiProblems.OutboxFull)
+            RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict,
+            RegionProblems.NothingToUndo, ApiProblems.OutboxFull)
             .WithMetadata(UndoRev)
             .Ignores("cas createRevision etag expectedRev fromRevision modRevision prev prevIndex reviewers startRevision version");
         conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull)
@@ -128,7 +129,8 @@ internal static class ConflictEndpoints
     /// <summary>A manifest that a caller has written would name content that no region has.</summary>
     private static Command Checked(Command command, Conflict conflict)
     {
-        if (conflict.Collection == SyncEntry.BlobCollection && command is ConflictResolve { Choice: ConflictChoice.Value })
+        if (conflict.Collection == SyncEntry.BlobCollection
+            && command is ConflictResolve { Choice: ConflictChoice.Value })
         {
             throw new InvalidArgumentException(
                 "value", "'value' cannot resolve a conflict between blobs. Specify 'region' or 'strategy'.");

@@ -44,7 +44,8 @@ internal static class ConflictRequests
 
     /// <exception cref="InvalidArgumentException">A revision is not valid.</exception>
     public static Dictionary<string, string>? RevsOf(ResolveConflictsRequest request) =>
-        request.ExpectedRevs?.ToDictionary(pair => pair.Key, pair => RevPrecondition.Require("expectedRevs", pair.Value ?? ""));
+        request.ExpectedRevs?.ToDictionary(
+            pair => pair.Key, pair => RevPrecondition.Require("expectedRevs", pair.Value ?? ""));
 
     /// <exception cref="InvalidArgumentException">The number is out of range.</exception>
     public static int MaxOf(ResolveConflictsRequest request) => request.Max switch

@@ -33,7 +33,8 @@ internal static class ConflictViews
             CanUndo: canUndo)
         {
             Rev = RevOf(state, conflict),
-            WrittenSince = collection is not null && DocumentTable.WasWrittenSince(conflict, collection.Versions(conflict.Key)),
+            WrittenSince = collection is not null
+                && DocumentTable.WasWrittenSince(conflict, collection.Versions(conflict.Key)),
         };
         if (preview || collection is null)
         {
@@ -126,7 +127,8 @@ internal static class ConflictViews
         && (!versions.IsConflict || Conflict.IdOf(conflict.Collection, conflict.Key, versions) == conflict.Id);
 
     private static IEnumerable<ConflictVersionView> Versions(
-        IEnumerable<DocumentVersion> versions, Conflict conflict, DocumentCollection? collection, DocumentVersion? winner, bool preview)
+        IEnumerable<DocumentVersion> versions, Conflict conflict, DocumentCollection? collection,
+        DocumentVersion? winner, bool preview)
     {
         foreach (var version in versions)
         {

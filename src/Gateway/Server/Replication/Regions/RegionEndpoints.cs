@@ -21,12 +21,14 @@ internal static class RegionEndpoints
             .Needs(AccessAreas.Cluster);
         regions.MapOperation(HttpMethods.Get, "", GetRegions);
         regions.MapQuery("/{region}/queue", GetSyncQueue);
-        regions.MapCommand(HttpMethods.Post, "/{region}/queue/retry", RetrySyncQueue).WithMetadata(StoredResponse.InCluster);
+        regions.MapCommand(HttpMethods.Post, "/{region}/queue/retry", RetrySyncQueue)
+            .WithMetadata(StoredResponse.InCluster);
         regions.MapQuery("/{region}/brakes", ListDeletionGuards).WithName("listBrakes");
         regions.MapCommand(
             HttpMethods.Post, "/{region}/brakes/{collection}", DecideDeletionGuard, RegionProblems.DeletionGuardNotFound,
             ApiProblems.RevisionMismatch)
-            .WithName("decideBrake").WithMetadata(StoredResponse.InCluster).Needs(AccessAreas.Cluster, AccessLevels.Manage);
+            .WithName("decideBrake").WithMetadata(StoredResponse.InCluster)
+            .Needs(AccessAreas.Cluster, AccessLevels.Manage);
     }
 
     /// <summary>Returns the regions known to this gateway and the replication links between them, with their lag and catch-up estimates.</summary>

@@ -159,7 +159,8 @@ internal static class AccessEndpoints
     }
 
     /// <summary>Revokes an invitation, so that its link no longer works.</summary>
-    private static Execute<DeletedResponse> RevokeInvitation(SegmentName id, ClusterClient cluster, HttpContext context) =>
+    private static Execute<DeletedResponse> RevokeInvitation(
+        SegmentName id, ClusterClient cluster, HttpContext context) =>
         Revoke(AccessKind.Invitation, id, cluster, context);
 
     /// <summary>Revokes a passkey immediately and closes the connections opened with it. Any user may revoke their own passkeys.</summary>

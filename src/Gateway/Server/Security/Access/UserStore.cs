@@ -59,7 +59,9 @@ internal sealed class UserStore(ClusterClient cluster, AccessDirectory directory
                 }
             }
 
-            return await WriteAsync(change) is AccessResult.Written or AccessResult.Deleted ? IdentityResult.Success : Failed(SignInProblems.NotKept);
+            return await WriteAsync(change) is AccessResult.Written or AccessResult.Deleted
+                ? IdentityResult.Success
+                : Failed(SignInProblems.NotKept);
         }
         catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException)
         {

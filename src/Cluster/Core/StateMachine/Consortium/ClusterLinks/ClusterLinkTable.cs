@@ -75,7 +75,8 @@ public sealed partial class ClusterLinkTable : StateTable
             return new ClusterLinkResult.Rejected(error.Value);
         }
 
-        var escrow = new LedgerTransfer(transfer.Id, transfer.From, link.Account, transfer.Amount, TtlMs: null, transfer.To);
+        var escrow = new LedgerTransfer(
+            transfer.Id, transfer.From, link.Account, transfer.Amount, TtlMs: null, transfer.To);
         var result = escrow.Apply(_state, context);
         if (result is not LedgerResult.Transferred { Replayed: false })
         {

@@ -1,7 +1,9 @@
 namespace Quorate.Core.StateMachine.Documents.Versions;
 
 /// <summary>A version of a document, as regions exchange it.</summary>
-/// <param name="Region">Who wrote it; see <see cref="WriterId"/>. With <see cref="Dot"/> it names the version: no other has both.</param>
+/// <param name="Region">
+/// Who wrote it; see <see cref="WriterId"/>. With <see cref="Dot"/> it names the version: no other has both.
+/// </param>
 /// <param name="Generation">Changes since the document was created, from 1.</param>
 /// <param name="Value">UTF-8 JSON; null: the document was deleted.</param>
 /// <param name="At">When it was written.</param>

@@ -44,7 +44,8 @@ public sealed class CoordinatorTable : StateTable
 
     /// <summary>
     /// A restored coordinator assigns the numbers after this one to its own changes for the second time. A region with
-    /// a later position therefore has lost changes, and lacks the new ones. Null once the region has reported its position.
+    /// a later position therefore has lost changes, and lacks the new ones. Null once the region has reported its
+    /// position.
     /// </summary>
     public long? DoubtedAfter(string region) => _doubted.TryGet(region, out var number) ? number : null;
 

@@ -50,7 +50,8 @@ public sealed record OutboxOffer(long Session) : OutboxAgentCommand(Session)
 
 /// <summary>Where the coordinator stands, as it answered this session: what it has is done, the rest of what is in flight is tried again.</summary>
 /// <param name="DelayMs">How long the rest waits after a first try; twice as long after each further one.</param>
-public sealed record OutboxResume(long Session, long Received, IReadOnlyList<RefusedChange> Refusals, long DelayMs) : OutboxAgentCommand(Session)
+public sealed record OutboxResume(long Session, long Received, IReadOnlyList<RefusedChange> Refusals, long DelayMs)
+    : OutboxAgentCommand(Session)
 {
     private protected override ExchangeResult Exchange(ClusterState state, in ApplyContext context)
     {

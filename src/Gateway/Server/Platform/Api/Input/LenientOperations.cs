@@ -44,7 +44,8 @@ internal static class LenientOperations
         """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
 
     /// <summary>
-    /// The operations that accept <c>If-Match</c> since 0.6.0 or later. They ignored names such as <c>version</c> before, so
+    /// The operations that accept <c>If-Match</c> since 0.6.0 or later. They ignored names such as <c>version</c>
+    /// before, so
     /// they must not reject those as mistakes for the header.
     /// </summary>
     public static IReadOnlySet<string> WithLaterPrecondition { get; } = """
@@ -56,7 +57,9 @@ internal static class LenientOperations
         removeFollower resumeRun
         """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
 
-    /// <summary>As <see cref="WithLaterPrecondition"/>, for those that accept <c>Idempotency-Key</c> since 0.10.0.</summary>
+    /// <summary>
+    /// As <see cref="WithLaterPrecondition"/>, for those that accept <c>Idempotency-Key</c> since 0.10.0.
+    /// </summary>
     public static IReadOnlySet<string> WithLaterKey { get; } = """
         acknowledgeIncident ackRecords acquirePermits annotate confirmBackup consumeRecords cutLink healLink healNode
         holdElection isolateNode misbehave putBlob startNode stopNode testAlertChannel testNewAlertChannel

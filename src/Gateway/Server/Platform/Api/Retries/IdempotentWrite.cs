@@ -35,8 +35,11 @@ internal sealed class IdempotentWrite(IServiceProvider services, IMemoStore memo
 
     /// <summary>Keeps the key in the cluster, so that a retry can go to any gateway.</summary>
     /// <param name="request">Everything that identifies the write. It is compared as JSON.</param>
-    /// <param name="attempt">Receives the previous outcome, if any. It may throw a refusal only if it wrote nothing.</param>
-    public static async Task<T> RunAsync<T>(HttpContext context, object?[] request, Func<T?, Task<T>> attempt, Predicate<T> isFinal)
+    /// <param name="attempt">
+    /// Receives the previous outcome, if any. It may throw a refusal only if it wrote nothing.
+    /// </param>
+    public static async Task<T> RunAsync<T>(
+        HttpContext context, object?[] request, Func<T?, Task<T>> attempt, Predicate<T> isFinal)
         where T : class
     {
         var headers = await WriteHeaders.ReadAsync(context);
@@ -47,11 +50,13 @@ internal sealed class IdempotentWrite(IServiceProvider services, IMemoStore memo
 
         var services = context.RequestServices;
         var memos = new ClusterMemos(services.GetRequiredService<ClusterClient>());
-        return await new IdempotentWrite(services, memos, key, request).RunAsync(attempt, isFinal, context.RequestAborted);
+        return await new IdempotentWrite(services, memos, key, request)
+            .RunAsync(attempt, isFinal, context.RequestAborted);
     }
 
     /// <summary>As the other, for a write that affects only this gateway. The key stays in its memory.</summary>
-    public static Task<T> RunInGatewayAsync<T>(HttpContext context, object?[] request, Func<T?, Task<T>> attempt, Predicate<T> isFinal)
+    public static Task<T> RunInGatewayAsync<T>(
+        HttpContext context, object?[] request, Func<T?, Task<T>> attempt, Predicate<T> isFinal)
         where T : class
     {
         if (WriteHeaders.ReadIdempotencyKey(context.Request.Headers) is not { } key)
@@ -96,7 +101,8 @@ internal sealed class IdempotentWrite(IServiceProvider services, IMemoStore memo
             }
         }
 
-        throw new InvalidArgumentException(Headers.IdempotencyKey, $"The request has failed {MaxAttempts} times with this {Headers.IdempotencyKey}.");
+        throw new InvalidArgumentException(
+            Headers.IdempotencyKey, $"The request has failed {MaxAttempts} times with this {Headers.IdempotencyKey}.");
     }
 
     /// <returns>The first claim of the attempt.</returns>
@@ -110,7 +116,8 @@ internal sealed class IdempotentWrite(IServiceProvider services, IMemoStore memo
         }
         catch (NoQuorumException error) when (error.MayHaveHappened)
         {
-            // The claim can still be applied. Without an outcome it would refuse every retry, although nothing was written.
+            // The claim can still be applied. Without an outcome it would refuse every retry, although nothing was
+            // written.
             _ = ReleaseAsync();
             throw;
         }

@@ -5,7 +5,9 @@ using Quorate.Core.StateMachine.Quotas;
 
 namespace Quorate.Gateway.Api;
 
-/// <summary>Where an <see cref="IdempotentWrite"/> keeps its claims and outcomes. The first memo of a name wins.</summary>
+/// <summary>
+/// Where an <see cref="IdempotentWrite"/> keeps its claims and outcomes. The first memo of a name wins.
+/// </summary>
 internal interface IMemoStore
 {
     Task<CommandResult> RememberAsync(string name, GatewayMemo memo);
