@@ -40,10 +40,20 @@ public sealed class BlobsTests(SharedGateway shared, Chromium browser)
     {
         await _gateway.Client.PutBlobAsync("e2e/refused", new MemoryStream([1]));
         await using var tab = await browser.OpenAsync(_gateway, "/blobs");
-        var link = tab.Page.Locator("[data-testid='blob-download'][data-key='e2e/refused']");
+        const string Link = "[data-testid='blob-download'][data-key='e2e/refused']";
 
-        // The row of a deleted blob would disappear before the click.
-        await link.EvaluateAsync("link => { link.href = link.href.replace('refused', 'missing'); link.click(); }");
+        // The row of a deleted blob would disappear before the click. A render can replace the link at any time, so
+        // one script finds and clicks it.
+        await tab.Page.WaitForFunctionAsync(
+            """
+            selector => {
+              const link = document.querySelector(selector);
+              link?.setAttribute('href', link.href.replace('refused', 'missing'));
+              link?.click();
+              return link !== null;
+            }
+            """,
+            Link);
 
         await Expect(tab.TestId("download-error")).ToContainTextAsync(ErrorCodes.BlobNotFound);
         await _gateway.Client.DeleteBlobAsync("e2e/refused");

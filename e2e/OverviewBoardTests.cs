@@ -35,7 +35,7 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
             await writer.PutQueueAsync($"queue/{number}", new QueueConfiguration());
             await writer.EnqueueAsync($"queue/{number}", message);
         });
-        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new PutAlertRuleRequest(ProblemSeverities.Warning, "Start a consumer."));
+        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new PutAlertRuleRequest(ProblemSeverities.Warning, "Start a consumer.", 0));
         await tab.TestId("problems-more").ClickAsync();
         await Expect(tab.TestId("problems")).ToContainTextAsync("1,980 queues have messages but no consumer");
         await Expect(tab.TestId("first-step")).ToHaveCountAsync(0);

@@ -125,7 +125,8 @@ internal static partial class BackupCommands
     private static async Task BackUpAsync(Call call, BackupStore store, string? name)
     {
         name ??= BackupStore.NewName();
-        await store.WriteAsync(name, file => call.Client.BackUpUnconfirmedAsync(file, call.Stop), call.Stop);
+        await RequireOneRegionAsync(call);
+        await store.WriteAsync(name, file => ClientOf(call).BackUpUnconfirmedAsync(file, call.Stop), call.Stop);
         await ConfirmAsync(call, name);
         if (call.Get(Keep) is { } keep)
         {
@@ -133,6 +134,26 @@ internal static partial class BackupCommands
         }
 
         call.Print(new { Name = name }, name);
+    }
+
+    private static QuorateClient ClientOf(Call call) =>
+        call.Get(Region) is { } region ? call.Client.In(region) : call.Client;
+
+    /// <summary>A backup has one cluster, and each region is a cluster of its own.</summary>
+    private static async Task RequireOneRegionAsync(Call call)
+    {
+        if (call.Has(Region))
+        {
+            return;
+        }
+
+        var regions = await call.Client.GetRegionsAsync(call.Stop).OrNullAsync();
+        var local = regions?.Regions.Where(region => region.Local).Select(region => region.Id).ToList() ?? [];
+        if (local.Count > 1)
+        {
+            throw new ExitException(
+                Exit.Usage, $"This process has the regions {string.Join(", ", local)}. Back up each with --region.");
+        }
     }
 
     private static async Task PruneAsync(BackupStore store, string name, int keep, CancellationToken stop)
@@ -165,7 +186,7 @@ internal static partial class BackupCommands
     {
         try
         {
-            await call.Client.ConfirmBackupAsync(call.Stop);
+            await ClientOf(call).ConfirmBackupAsync(call.Stop);
         }
         catch (QuorateException error) when (error.Problem.Status == 404)
         {

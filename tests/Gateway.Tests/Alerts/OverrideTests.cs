@@ -115,7 +115,7 @@ public sealed class OverrideTests(OverrideTests.Site site) : IClassFixture<Overr
     {
         await Parallel.ForAsync(0, OverrideScope.MaxPerRule, new ParallelOptions { MaxDegreeOfParallelism = 2 }, async (i, stop) =>
             await _admin.PutAlertOverrideAsync(QueueGrowing, OneObject, $"q{i}", new(Threshold: i), cancellation: stop));
-        await _admin.PutAlertRuleAsync(QueueGrowing, new("info", "None."));
+        await _admin.PutAlertRuleAsync(QueueGrowing, new("info", "None.", 0));
         await _admin.DeleteAlertRuleAsync(QueueGrowing);
 
         var overrides = (await RuleAsync(QueueGrowing)).Overrides!;

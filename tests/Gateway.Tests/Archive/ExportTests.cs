@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Quorate.Client;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Tests.Hosting;
@@ -96,6 +97,19 @@ public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterF
             var item = new BusEventView(id, "order", EventScopes.Cluster, Start.AddSeconds(id), JsonElement.Parse("1"));
             return RecordRow.Of(RecordKinds.Event, Region, item.At, RecordRow.KeyOf(id), item);
         }
+    }
+
+    [Fact]
+    public async Task EventThatWasJustPublished_IsInTheReplayAndTheExport()
+    {
+        await using var own = await ClusterFixture.StartAsync("--Archive:IntervalMs=60000");
+        using var http = new HttpClient { BaseAddress = own.Address };
+        var client = new QuorateClient(http);
+
+        await client.PublishEventAsync("first", JsonElement.Parse("1"));
+        Assert.Contains("\"first\"", await http.GetStringAsync($"{Routes.Events}?from={At(0)}"));
+        await client.PublishEventAsync("second", JsonElement.Parse("2"));
+        Assert.Contains("\"second\"", await http.GetStringAsync($"{Routes.ArchiveExport}?list=events&from={At(0)}"));
     }
 
     [Fact]

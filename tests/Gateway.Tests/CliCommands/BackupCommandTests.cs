@@ -8,6 +8,19 @@ public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase
 {
     private const int MiB = 1 << 20;
 
+    [Fact]
+    public async Task ProcessWithSeveralRegions_IsBackedUpOnlyByRegion()
+    {
+        await using var regions = await ClusterFixture.StartAsync("--Regions:Embedded=eu,us");
+        (await regions.Api.PutAsync($"{Routes.Key("only-in-us")}?region=us", """{"value":1}""")).Ok();
+        var file = Path.Combine(Shell.Home, "us.tar");
+
+        (await regions.QuorateAsync($"backup '{file}'")).Failed(64, "eu, us");
+        (await regions.QuorateAsync($"backup '{file}' --region us")).Succeeded();
+
+        Assert.True((await File.ReadAllBytesAsync(file)).AsSpan().IndexOf("only-in-us"u8) > 0);
+    }
+
     [LinuxFact(Needs.Shell)]
     public async Task PeriodicBackup_AfterAFailure_TriesAgain()
     {

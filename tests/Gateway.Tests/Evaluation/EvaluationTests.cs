@@ -20,7 +20,7 @@ public sealed class EvaluationTests
         await using var gateway = await ClusterFixture.StartAsync("--Regions:Embedded=eu,us");
         using var http = new HttpClient { BaseAddress = gateway.Address };
         var (client, all) = (new QuorateClient(http), new QuorateClient(http).In("all"));
-        await client.In("us").PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer."));
+        await client.In("us").PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer.", 0));
         await Task.WhenAll(Enumerable.Range(0, 30).SelectMany(i => (string[])["eu", "us"], async (i, region) =>
         {
             await client.In(region).PutQueueAsync($"q{i}", new QueueConfiguration());

@@ -15,7 +15,7 @@ public sealed class ScopedHistoryTests
         var client = new QuorateClient(http, cluster.Token);
         await client.PutSavedViewAsync("orders", new(Prefixes: ["orders/"]));
         await client.PutSavedViewAsync("billing", new(Prefixes: ["billing/"]));
-        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Warning, "Start a consumer."));
+        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Warning, "Start a consumer.", 0));
         await client.PutQueueAsync("billing/run", new QueueConfiguration());
         (await cluster.Api.PostAsync($"{Routes.Queue("billing/run")}/messages", """{"messages":[{"body":1}]}""")).Ok();
 

@@ -27,8 +27,8 @@ public sealed class ViewChannelTests : IDisposable
         await client.PutSavedViewAsync("team", new(Prefixes: ["orders/"]));
         await client.PutAlertChannelAsync("team", chat with { View = "team" });
         Assert.Equal("team", (await client.PutAlertChannelAsync("team", chat)).View);
-        await client.PutAlertRuleAsync(ProblemKinds.ChannelFailing, new(ProblemSeverities.Warning, "Create the view."));
-        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer."));
+        await client.PutAlertRuleAsync(ProblemKinds.ChannelFailing, new(ProblemSeverities.Warning, "Create the view.", 0));
+        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer.", 0));
 
         // The other team's alerts use up the rule's limit first.
         await Task.WhenAll(Enumerable.Range(0, Visibility.ShownOfAKind + 1).Select(number => FillAsync($"billing/{number}")));
@@ -74,14 +74,14 @@ public sealed class ViewChannelTests : IDisposable
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
         await client.PutSavedViewAsync("team", new(Prefixes: ["orders/"]));
-        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Warning, "Start a consumer."));
+        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Warning, "Start a consumer.", 0));
         await client.PutQueueAsync("billing", new QueueConfiguration());
         (await cluster.Api.PostAsync($"{Routes.Queue("billing")}/messages", """{"messages":[{"body":1}]}""")).Ok();
         await Eventually.HoldsAsync(async () => (await client.ListAlertsAsync()).Items.Any(
             alert => alert is { Rule: ProblemKinds.QueueUnattended, State: AlertStates.Firing }));
         Assert.False(await IsListedAsync());
 
-        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer."));
+        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer.", 0));
 
         await Eventually.HoldsAsync(IsListedAsync);
 

@@ -35,6 +35,7 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
     private Dictionary<Digest, (DateTime Needed, long SeenMs)> _unused = [];
     private long _lookedAt;
     private long _fetched;
+    private bool _hasSoughtLosers;
 
     public ChunkStore Store => store;
 
@@ -66,7 +67,9 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
                     LookThroughNewBlobs(cancel);
                     (got, var failed) = await FetchAsync(cancel);
                     pause = got > 0 || !failed ? Pause : Longer(pause);
-                    if (Environment.TickCount64 >= collectAt.TotalMilliseconds)
+                    var isCollectionDue = Environment.TickCount64 >= collectAt.TotalMilliseconds;
+                    await FetchLosersAsync(isCollectionDue, cancel);
+                    if (isCollectionDue)
                     {
                         Collect(cancel);
                         collectAt = TimeSpan.FromMilliseconds(Environment.TickCount64) + options.CollectEvery;
@@ -148,6 +151,31 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
         var sources = peers();
         var results = await Task.WhenAll(due.Select(chunk => FetchAsync(chunk, sources, cancel)));
         return (results.Count(got => got), results.Contains(false));
+    }
+
+    /// <summary>
+    /// Only the region that wrote a losing version has its content, so a chunk that no peer has is not missing. A node
+    /// looks once when it has received the state, and then with each collection.
+    /// </summary>
+    private async Task FetchLosersAsync(bool isDue, CancellationToken cancel)
+    {
+        if (_hasSoughtLosers && !isDue)
+        {
+            return;
+        }
+
+        var losers = state.ReadState(now => now.Blobs.Losers.ToList());
+        _hasSoughtLosers = losers.Count > 0;
+        foreach (var loser in losers)
+        {
+            foreach (var chunk in loser.Chunks.All().Where(chunk => !store.Has(chunk)))
+            {
+                if (!await TryFetchAsync(chunk, peers(), cancel))
+                {
+                    break;
+                }
+            }
+        }
     }
 
     private List<Digest> Due()

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Gateway.Permissions;
@@ -85,6 +86,10 @@ internal sealed class MotionViews(HttpContext context)
             MotionKinds.CloseLink,
             $"Close link {close.Name} permanently{(close.Force ? ", and return everything pending without a proof" : "")}",
             new ClusterLinkClosure(close.Name, close.Force)),
+
+        // The gateway has added this condition, so it is no part of what the member asked for.
+        ConditionalChange { IsMerge: true, Change: var change } =>
+            (MotionKinds.Write, CommandJson.SummaryOf(change), CommandJson.Of(change)),
         _ => (MotionKinds.Write, CommandJson.SummaryOf(command), CommandJson.Of(command)),
     };
 

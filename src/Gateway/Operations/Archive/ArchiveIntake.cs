@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
@@ -12,6 +13,7 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
 
     private readonly Lock _gate = new();
     private readonly List<IntakeSeries> _series = [];
+    private readonly ConcurrentDictionary<string, long> _passes = new();
     private SampleTrail _noSamples = new();
     private List<RecordRow> _records = [];
     private long _bytes;
@@ -34,6 +36,11 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
     /// <summary>Says in the archive itself what it lacks.</summary>
     public static IEnumerable<RecordRow> Gap(string region, DateTimeOffset at, CodedMessage what) =>
         RowsOf(region, what.ToEvent(at, "system.archive.gap", ProblemSeverities.Warning, null), isMark: true);
+
+    /// <summary>How often a region's recorder has added all that it had.</summary>
+    public long PassesOf(string region) => _passes.GetValueOrDefault(region);
+
+    public void NotePass(string region) => _passes.AddOrUpdate(region, 1, (_, passes) => passes + 1);
 
     public void Add(string region, EventView change, bool isMark = false)
     {

@@ -28,6 +28,14 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
 
     private readonly Channel<ArchiveBuffer> _buffered = Channel.CreateBounded<ArchiveBuffer>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+    private readonly Channel<bool> _flushes =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    // How many flushes were requested, and how many of them the buffer and the database have reached.
+    private long _flushesRequested;
+    private long _flushesBuffered;
+    private long _flushesWritten;
+
     private (List<BatchSeries> Series, List<RecordRow> Records)? _unbuffered;
     private ArchiveBuffer? _buffer;
     private long? _prunedAt;
@@ -58,6 +66,9 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         }
     }
 
+    /// <summary>The time of this gateway's last batch in the database.</summary>
+    public DateTimeOffset WrittenUntil => DateTimeOffset.FromUnixTimeMilliseconds(_written);
+
     /// <summary>Whether the quorum has just returned, or the backlog has just shrunk, and nothing has failed.</summary>
     public bool IsRecovering => (_diskFailure ?? _failure) is null or AwaitsQuorum
         && time.GetElapsedTime(_recoveredAt) < options.Interval + Turn;
@@ -74,6 +85,17 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
             };
         }
     }
+
+    /// <summary>Writes the intake without waiting for the interval.</summary>
+    /// <returns>The argument for <see cref="HasWritten"/>.</returns>
+    public long Flush()
+    {
+        var flush = Interlocked.Increment(ref _flushesRequested);
+        _flushes.Writer.TryWrite(true);
+        return flush;
+    }
+
+    public bool HasWritten(long flush) => Interlocked.Read(ref _flushesWritten) >= flush;
 
     /// <summary>Also where it was not stopped first, the last batch is on disk afterwards.</summary>
     public async ValueTask DisposeAsync()
@@ -110,13 +132,16 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     {
         while (!stop.IsCancellationRequested)
         {
-            await Task.Delay(options.Interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await AwaitIntervalOrFlushAsync(stop);
             try
             {
+                // A batch that is repeated after a failure was taken before the latest flushes.
+                var flushes = _unbuffered is null ? Interlocked.Read(ref _flushesRequested) : _flushesBuffered;
                 _buffer ??= new ArchiveBuffer(Path.Combine(options.Directory, "buffer"), options.BufferBytes);
                 var (series, records) = _unbuffered ??= intake.Take(region.Id, time.GetUtcNow());
                 _buffer.Append(time.GetUtcNow(), series, records);
                 (_unbuffered, _diskFailure) = (null, null);
+                Interlocked.Exchange(ref _flushesBuffered, flushes);
                 _buffered.Writer.TryWrite(_buffer);
 
                 // Only this loop uses the file, because Windows cannot delete it while it is open.
@@ -137,6 +162,14 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         }
     }
 
+    private async Task AwaitIntervalOrFlushAsync(CancellationToken stop)
+    {
+        using var interval = new CancellationTokenSource(options.Interval, time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, interval.Token);
+        Task flush = _flushes.Reader.ReadAsync(end.Token).AsTask();
+        await flush.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     private async Task WriteAsync(CancellationToken stop)
     {
         var pause = options.Interval;
@@ -144,6 +177,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         {
             try
             {
+                var flushes = Interlocked.Read(ref _flushesBuffered);
                 long before;
                 do
                 {
@@ -162,6 +196,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                     (_failure, pause) = (null, options.Interval);
                 }
                 while (_position != before && _position < buffer.Last);
+                Interlocked.Exchange(ref _flushesWritten, flushes);
 
                 // Nobody restores the file beside the buffer without the buffer.
                 buffer.Trim(options.Connection is null ? _position : 0);

@@ -40,6 +40,7 @@ internal static class HistoryEndpoints
         .AddSingleton(options).AddSingleton<ArchiveIntake>().AddSingleton<ArchiveStore>()
         .AddSingleton<IRecordWriter>(provider => provider.GetRequiredService<ArchiveIntake>())
         .AddSingleton<RecordReader>(provider => provider.GetRequiredService<ArchiveStore>())
+        .AddSingleton<IArchivedRanges, ArchivedRanges>()
         .AddSingleton<ArchiveWriter>().AddHostedService(provider => provider.GetRequiredService<ArchiveWriter>())
 
         // Services stop in reverse order, so the writer's last batch includes the end of the recording.
@@ -80,9 +81,9 @@ internal static class HistoryEndpoints
     private static async Task<Ok<SeriesView>> GetSeries(SeriesQuery query, HttpContext context) => TypedResults.Ok(await query.ReadAsync(context));
 
     /// <summary>Exports all matching time series of a metric as a file with one data point per row.</summary>
-    private static async Task<IResult> ExportSeries(SeriesQuery query, HttpContext context)
+    private static async Task<IResult> ExportSeries(SeriesQuery query, IArchivedRanges archived, HttpContext context)
     {
-        await ArchivedRange.RequireWholeAsync(query.From, query.To, context);
+        await archived.RequireWholeAsync(query.From, query.To, context);
         var export = new SeriesExport();
         var rows = export.ReadAsync(query, context).SelectMany(line =>
             from point in line.Points
@@ -156,7 +157,7 @@ internal static class HistoryEndpoints
     /// Exports one list from the archive (the history database) for a time range as a file, oldest first. Includes only entries that the caller may read.
     /// </summary>
     private static async Task<IResult> ExportArchive(
-        RangeQuery range, ArchiveStore archive, Region region, HttpContext context)
+        RangeQuery range, ArchiveStore archive, IArchivedRanges archived, Region region, HttpContext context)
     {
         var (kind, rights) = (QueryFilters.Word(context, "list", Exported) ?? RecordKinds.Change, context.Rights());
         if (kind == RecordKinds.Audit)
@@ -164,7 +165,7 @@ internal static class HistoryEndpoints
             rights.Require(AccessAreas.Audit, AccessLevels.Read, null);
         }
 
-        await ArchivedRange.RequireWholeAsync(range.From, range.To, context);
+        await archived.RequireWholeAsync(range.From, range.To, context);
         var gaps = new ListGaps();
         var eventIds = new EventIdGaps(region.Cluster);
         var records = new RecordRange(kind, region.Id, range.From, range.To, OldestFirst: true) { Gaps = gaps };

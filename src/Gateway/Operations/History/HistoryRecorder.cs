@@ -81,6 +81,7 @@ internal sealed class HistoryRecorder(
         }
 
         RecordState(now);
+        archive.NotePass(region.Id);
         if ((now - _pictureAt).Duration() >= archive.Options.SnapshotInterval)
         {
             archive.Add(_pictures.Take(region.Cluster, systems.Others, topology.Current, _pictureAt = now));

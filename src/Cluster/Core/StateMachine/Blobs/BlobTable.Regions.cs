@@ -94,6 +94,9 @@ public sealed partial class BlobTable
     /// </summary>
     public List<Digest> ChunksToBackUp() => [.. _references.All().Select(pair => pair.Key)];
 
+    /// <summary>The versions that a resolution can still select. The table must not change meanwhile.</summary>
+    public IEnumerable<BlobContent> Losers => _losers.All().Concat(_held.All()).SelectMany(pair => pair.Value);
+
     /// <summary>Keeps the content of a conflict's versions, which the blob itself no longer has.</summary>
     /// <param name="versions">Null releases it.</param>
     internal void Hold(string conflict, VersionSet? versions)

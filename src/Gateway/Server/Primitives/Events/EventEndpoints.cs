@@ -46,6 +46,11 @@ internal static class EventEndpoints
 
         return new(async (cluster, cancel) =>
         {
+            if (page.AfterName is null && context.RequestServices.GetService<IArchivedRanges>() is { } archived)
+            {
+                await archived.RequireWholeAsync(range.From, range.To, context);
+            }
+
             var records = new RecordRange(RecordKinds.Event, region.Id, range.From, range.To, OldestFirst: true);
             var found = await replay.ReadArchivedAsync(archive, records, cluster, cancel);
             if (!acceptsGaps)

@@ -13,7 +13,9 @@ internal static class SessionProblems
                 ApiProblems.SequenceTooOld, $"The result for this sequence number is no longer retained. The oldest retained is {old.OldestKept}.")
             .With("oldestKept", old.OldestKept),
         CommandResult.IdempotencyKeyReused => new(
-            ApiProblems.IdempotencyKeyReused, "The Idempotency-Key was already used for a different request. Use a new key for each new request.")
+            ApiProblems.IdempotencyKeyReused,
+            "An earlier request with this Idempotency-Key was processed, and this one would write something else. "
+                + "Nothing was changed. If this is a retry, read the object. Use a new key only for a new request.")
         {
             Field = Contracts.Headers.IdempotencyKey,
         },

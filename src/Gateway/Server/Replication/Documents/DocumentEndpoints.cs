@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Documents;
+using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Gateway.Hosting;
