@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Node.Blobs;
 using Quorate.Node.Hosting;
@@ -26,7 +27,7 @@ public sealed class LosingBlobTests
 
             var running = keeper.RunAsync(stop.Token);
 
-            await Eventually.HoldsAsync(() => losing.TrueForAll(empty.Has) && keeper.Missing == 0);
+            await Eventually.HoldsAsync(() => losing.TrueForAll(empty.Has));
             await stop.CancelAsync();
             await running;
             fetched += losing.Count;

@@ -38,6 +38,19 @@ public sealed class StaleObjectTests(ClusterFixture cluster)
         await cluster.Api.DeleteAsync(Route(path));
     }
 
+    [Fact]
+    public async Task Procedure_ThatWasCreatedAgain_CannotBeSentBack()
+    {
+        await PutAsync("procedures/*", """{"source":"function run() {}"}""");
+        var stale = (await GetAsync("procedures/*")).ToJsonString();
+        (await cluster.Api.DeleteAsync(Route("procedures/*"))).Ok();
+        await PutAsync("procedures/*", """{"source":"function run(tx) {}"}""");
+
+        var answer = await cluster.Api.PutAsync(Route("procedures/*"), stale);
+
+        answer.Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.RevisionMismatch);
+    }
+
     [Theory]
     [InlineData("kv/*", """ "op":"put","key":"*" """)]
     [InlineData("cache/*", """ "op":"put","cache":"*" """)]

@@ -98,10 +98,25 @@ internal static class ProcedureEndpoints
         var author = runtime.Commits.AuthorOf(context.Caller()?.Account);
         var define = new ProcedureDefine(name.Value, source, grants, author, precondition.Expected);
         return Execute.By(
-            (cluster, headers, _) => precondition.MergeAsync(define, cluster, headers, context),
+            (cluster, headers, _) =>
+            {
+                RejectRecreated(cluster.Peek(state => state.Procedures.Get(name.Value)), context);
+                return precondition.MergeAsync(define, cluster, headers, context);
+            },
             (ProcedureResult.Defined defined, LeaseCalendar _) =>
                 new PutProcedureResponse(name.Value, defined.Version, defined.Revision, defined.Changed),
             defined => ETag(defined.Version));
+    }
+
+    /// <summary>A procedure that is deleted and created again repeats its versions, but not its revisions.</summary>
+    private static void RejectRecreated(Procedure? stored, HttpContext context)
+    {
+        if (stored is not null && !Precondition.HasHeader(context.Request)
+            && stored.Version == RevisionMember.ValueIn(context)
+            && RevisionMember.OtherIn(context) is { } revision && revision != stored.Revision)
+        {
+            throw new RefusedRequestException(DefinitionWrites.Mismatch(stored.Revision));
+        }
     }
 
     /// <summary>

@@ -26,7 +26,9 @@ internal static class BlobProblems
         ("sha256", typeof(string)));
 
     public static readonly ProblemResult ReplacedUpload = new(
-        UploadReplaced, "This upload is no longer in progress. Another upload of the blob replaced it, or it has ended. Start again from byte 0.");
+        UploadReplaced,
+        "This upload is no longer in progress. Another upload of the blob replaced it, or it has ended. If you repeated "
+            + "its last part, it may be complete, so compare the blob's SHA-256. Otherwise start again from byte 0.");
 
     private const int ArrivalRetryMs = 1000;
 

@@ -34,6 +34,9 @@ internal static class ConflictEndpoints
             .Ignores("cas createRevision etag expectedRev fromRevision modRevision prev prevIndex reviewers startRevision version");
         conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull)
             .WithMetadata(new RevisionOf((state, _, body) => BulkResolution.Revisions(state, body)))
+
+            // A retry would find other conflicts, so its command cannot carry the key.
+            .WithMetadata(StoredResponse.InCluster)
             .Ignores("expect expected expectedRev reviewers");
     }
 

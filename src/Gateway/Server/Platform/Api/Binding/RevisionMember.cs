@@ -28,6 +28,9 @@ internal sealed record RevisionMember(string Name, string? Other = null)
     /// <summary>The revision that <see cref="Read"/> has found in the request's body.</summary>
     public static long? ValueIn(HttpContext context) => context.Features.Get<Found>()?.Revision;
 
+    /// <summary>The value of <see cref="Other"/> beside that revision, if it is a whole number.</summary>
+    public static long? OtherIn(HttpContext context) => context.Features.Get<Found>()?.Other;
+
     /// <exception cref="InvalidArgumentException">The body asks for a condition that cannot be checked.</exception>
     public void Read(HttpContext context, JsonElement body)
     {
@@ -38,7 +41,7 @@ internal sealed record RevisionMember(string Name, string? Other = null)
                 throw new InvalidArgumentException(Name, $"'{Name}' must be a whole number that is not negative.");
             }
 
-            context.Features.Set(new Found(revision));
+            context.Features.Set(new Found(revision, ReadOther(body)));
         }
         else if (Other is not null && Find(body, Other) is not null && !Precondition.HasHeader(context.Request))
         {
@@ -68,5 +71,16 @@ internal sealed record RevisionMember(string Name, string? Other = null)
         return null;
     }
 
-    private sealed record Found(long Revision);
+    private long? ReadOther(JsonElement body)
+    {
+        if (Other is not null && Find(body, Other) is { ValueKind: JsonValueKind.Number } value
+            && value.TryGetInt64(out var number))
+        {
+            return number;
+        }
+
+        return null;
+    }
+
+    private sealed record Found(long Revision, long? Other);
 }
