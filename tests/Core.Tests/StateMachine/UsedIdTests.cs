@@ -67,6 +67,20 @@ public sealed class UsedIdTests
     }
 
     [Fact]
+    public void FullTable_StillTakesTheReleaseOfALock()
+    {
+        Start();
+        var acquire = new LockAcquire("l", "a", LockMode.Exclusive, 600_000, 0, null);
+        var held = Assert.IsType<CommandResult.LockGranted>(_replica.Apply(acquire));
+        Fill(i => _replica.Apply(Memo, key: $"{i}"));
+
+        var released = _replica.Apply(new LockRelease("l", "a", held.Token), key: "release");
+
+        Assert.IsNotType<CommandResult.DeduplicationFull>(released);
+        Assert.IsType<CommandResult.LockGranted>(_replica.Apply(acquire with { Owner = "b" }));
+    }
+
+    [Fact]
     public void WaitingRequest_KeepsItsResult_AndItsKeyOutlastsTwiceItsWait()
     {
         const long WaitMs = 600_000;

@@ -1,8 +1,11 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Elections;
+using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Markers;
+using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Sessions;
+using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Core.StateMachine;
 
@@ -51,6 +54,17 @@ public sealed partial class ClusterState
         };
     }
 
+    /// <summary>Finishing work has a reserve, because refusing it would repeat that work or keep a lock held.</summary>
+    private long KeyCapacityFor(Command command)
+    {
+        if (command is QueueAck or QueueNack or TaskReport or LockRelease or ElectionResign or SessionClose)
+        {
+            return KeyCapacity + (KeyCapacity / 8);
+        }
+
+        return KeyCapacity;
+    }
+
     private CommandResult ApplyOnce(
         CommandEnvelope envelope, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> audit, in ApplyContext context)
     {
@@ -68,7 +82,7 @@ public sealed partial class ClusterState
                 return GiveAgain(envelope, repeated, Retries.Get(key)?.Index);
             }
 
-            if (Retries.RefuseNewKey(KeyCapacity, context.Over) is { } full)
+            if (Retries.RefuseNewKey(KeyCapacityFor(envelope.Command), context.Over) is { } full)
             {
                 return full;
             }
