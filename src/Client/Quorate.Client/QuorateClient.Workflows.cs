@@ -21,9 +21,26 @@ public sealed partial class QuorateClient
     internal Task<WorkflowView> PutWrittenWorkflowAsync(
         string name, JsonElement definition, bool dryRun, string? reason = null, CancellationToken cancellation = default)
     {
-        var request = Request(HttpMethod.Put, WithQuery(Routes.Workflow(name), ("dryRun", dryRun ? "true" : null)), definition, reason);
+        var path = WithQuery(Routes.Workflow(name), ("dryRun", dryRun ? "true" : null));
+        var request = Request(HttpMethod.Put, path, WithResets(definition), reason);
         request.Headers.TryAddWithoutValidation("Prefer", "handling=strict");
         return SendAsync<WorkflowView>(request, cancellation);
+    }
+
+    /// <summary>A file or an editor has the whole definition, so a setting that it lacks must not stay.</summary>
+    private static JsonElement WithResets(JsonElement definition)
+    {
+        if (definition.ValueKind != JsonValueKind.Object)
+        {
+            return definition;
+        }
+
+        var given = definition.EnumerateObject().ToList();
+        var resets = from setting in (string[])["timeoutMs", "keepMs"]
+                     where !given.Exists(member => member.Name.Equals(setting, StringComparison.OrdinalIgnoreCase))
+                     select $"\"{setting}\":null";
+        using var whole = JsonDocument.Parse($"{{{string.Join(',', given.Select(member => $"{member}").Concat(resets))}}}");
+        return whole.RootElement.Clone();
     }
 
     /// <summary>Forgets a definition. Its runs go on.</summary>

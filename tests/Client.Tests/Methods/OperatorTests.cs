@@ -18,6 +18,26 @@ public sealed class OperatorTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    public async Task Previews_CountMessages_AndChangeNothing()
+    {
+        await Client.PutQueueAsync(Name, new());
+        await Client.EnqueueAsync(Name, [new(System.Text.Json.JsonElement.Parse("1"), DelayMs: 600_000)]);
+
+        Assert.Equal(1, (await Client.PreviewPurgeAsync(Name, new(MessageStates.Delayed))).Purged);
+        Assert.Equal(1, (await Client.PreviewRequeueAsync(Name, new(MessageStates.Delayed))).Moved);
+        Assert.Equal(0, (await Client.PreviewRedriveAsync(Name, new())).Moved);
+        Assert.Equal(1, (await Client.PreviewPurgeAsync(Name, new(MessageStates.Delayed))).Purged);
+    }
+
+    [Fact]
+    public async Task Session_IsReadByItsId()
+    {
+        var opened = await Client.OpenSessionAsync(new(600_000));
+
+        Assert.Equal(opened.TtlMs, (await Client.GetSessionAsync(opened.Id)).TtlMs);
+    }
+
+    [Fact]
     public async Task Member_IsListedFromItsAdditionToItsRemoval()
     {
         await Client.AddMemberAsync(new("n4"));

@@ -74,7 +74,7 @@ public sealed class UsedIdTests
         var held = Assert.IsType<CommandResult.LockGranted>(_replica.Apply(acquire));
         Fill(i => _replica.Apply(Memo, key: $"{i}"));
 
-        var released = _replica.Apply(new LockRelease("l", "a", held.Token), key: "release");
+        var released = _replica.Apply(new LockRelease("l", "a", held.Hold.Token), key: "release");
 
         Assert.IsNotType<CommandResult.DeduplicationFull>(released);
         Assert.IsType<CommandResult.LockGranted>(_replica.Apply(acquire with { Owner = "b" }));

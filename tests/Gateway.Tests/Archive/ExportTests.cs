@@ -83,6 +83,7 @@ public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterF
         [
             replay, $"{replay}&cursor={cursor}", $"{Routes.Events}?after=0&to={At(4)}",
             $"{Routes.ArchiveExport}?list=events&{Range(0, 20)}",
+            $"{Routes.Events}?{Range(4, 20)}", $"{Routes.ArchiveExport}?list=events&{Range(4, 20)}",
         ];
         foreach (var path in incomplete)
         {

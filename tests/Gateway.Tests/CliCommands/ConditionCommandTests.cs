@@ -30,6 +30,19 @@ public sealed class ConditionCommandTests(CommandGateway fixture) : CommandTestB
     }
 
     [Fact]
+    public async Task WorkflowFile_WithoutItsTimeLimit_RemovesIt()
+    {
+        await File.WriteAllTextAsync(Source, """{"steps":[{"name":"a"}],"timeoutMs":3000}""");
+        await OutputOfAsync($"workflow put if/limited '{Source}'");
+        await File.WriteAllTextAsync(Source, """{"steps":[{"name":"a"}]}""");
+
+        await OutputOfAsync($"workflow put if/limited '{Source}'");
+
+        var stored = JsonElement.Parse(await OutputOfAsync("workflow show if/limited -o json"));
+        Assert.Equal(JsonValueKind.Null, stored.GetProperty("timeoutMs").ValueKind);
+    }
+
+    [Fact]
     public async Task LedgerAccount_IsDeletedOnlyAtItsRevision()
     {
         await OutputOfAsync("ledger put if/account");

@@ -169,6 +169,7 @@ internal static class HistoryEndpoints
         var gaps = new ListGaps();
         var eventIds = new EventIdGaps(region.Cluster);
         var records = new RecordRange(kind, region.Id, range.From, range.To, OldestFirst: true) { Gaps = gaps };
+        await eventIds.NotePrecedingAsync(archive, records, context.RequestAborted);
         var rows = archive.ScanAsync(records, null, context.RequestAborted).Where(row => kind switch
         {
             RecordKinds.Change or RecordKinds.Mark => rights.Sees(row.Read<EventView>()),

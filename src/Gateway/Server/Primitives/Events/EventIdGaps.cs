@@ -17,6 +17,20 @@ internal sealed class EventIdGaps(ClusterClient cluster, long after = 0)
 
     public IReadOnlyList<TimeGap> Gaps => _gaps.All;
 
+    /// <summary>Notes the last event before a range, so that a gap at the start of the range is found.</summary>
+    public async Task NotePrecedingAsync(RecordReader archive, RecordRange range, CancellationToken cancel)
+    {
+        if (range is not { Kind: RecordKinds.Event, From: { } from })
+        {
+            return;
+        }
+
+        await foreach (var row in archive.ScanAsync(new(range.Kind, range.Region, null, from), null, cancel).Take(1))
+        {
+            Note(row.At, row.Key);
+        }
+    }
+
     /// <summary>Notes an event by the time and the key of its row.</summary>
     public void Note(long atMs, string key)
     {

@@ -40,6 +40,10 @@ internal sealed class EventReplay(EventQuery query, PageQuery page, Rights right
         {
             ids.Note(after, DateTimeOffset.UnixEpoch);
         }
+        else
+        {
+            await ids.NotePrecedingAsync(archive, range, cancel);
+        }
 
         var found = await archive.PageAsync<BusEventView>(range, page, Selects, cancel);
         return found with { Gaps = ListGaps.Within([.. found.Gaps ?? [], .. ids.Gaps], range.From, range.To) };
