@@ -41,8 +41,10 @@ public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterF
 
         (await cluster.Api.GetAsync($"{Routes.ArchiveExport}?{Range(580, 600)}"))
             .Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
-        Assert.Equal(599, (await LinesAsync($"{Routes.ArchiveExport}?{Range(0, 600)}&partial=true")).Length);
-        Assert.Equal(590, (await LinesAsync($"{Routes.ArchiveExport}?{Range(0, 590)}")).Length);
+
+        // The archive's annotation of the corrupt record can arrive in the same list at any time.
+        Assert.Equal(599, (await LinesAsync($"{Routes.ArchiveExport}?{Range(0, 600)}&partial=true")).Count(IsStored));
+        Assert.Equal(590, (await LinesAsync($"{Routes.ArchiveExport}?{Range(0, 590)}")).Count(IsStored));
 
         using var broken = new StreamReader(await _http.GetStreamAsync($"{Routes.ArchiveExport}?{Range(0, 600)}"));
         var last = "";
@@ -128,6 +130,8 @@ public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterF
             .Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
         Assert.Empty(await http.GetStringAsync($"{Routes.ArchiveExport}?{Range(11, 20)}"));
     }
+
+    private static bool IsStored(string line) => line.Contains("\"system.annotation\"");
 
     private static string At(int second) => $"{Start.AddSeconds(second).UtcDateTime:O}";
 
