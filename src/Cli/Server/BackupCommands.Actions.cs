@@ -147,8 +147,18 @@ internal static partial class BackupCommands
             return;
         }
 
-        var regions = await call.Client.GetRegionsAsync(call.Stop).OrNullAsync();
-        var local = regions?.Regions.Where(region => region.Local).Select(region => region.Id).ToList() ?? [];
+        RegionsView view;
+        try
+        {
+            view = await call.Client.GetRegionsAsync(call.Stop);
+        }
+        catch (QuorateException error) when (error.Problem.Status == 404)
+        {
+            // A proxy in front of the gateway can serve only the routes of the backup.
+            return;
+        }
+
+        var local = view.Regions.Where(region => region.Local).Select(region => region.Id).ToList();
         if (local.Count > 1)
         {
             throw new ExitException(
