@@ -34,6 +34,31 @@ public sealed class ConvergenceProperties
         times: 1500);
 
     [Fact]
+    public void Regions_ReceiveAVersionBeforeItsResolution_HoldTheSame()
+    {
+        var regions = Ids.Select(id => new Region(id, Ids)).ToArray();
+        var (ap, eu) = (regions[0], regions[1]);
+        var changes = new List<ChangeEvent>();
+        Array.ForEach(regions, region => region.Replica.Apply(new FormatRaise(FormatTable.Newest)));
+        Array.ForEach(regions, region => region.Create("lww", ConflictStrategy.LastWriterWins));
+        Array.ForEach(regions, region => region.Put("lww", "k", region.Id));
+        Collect(regions, changes);
+        Deliver(regions, changes);
+        var id = eu.OnlyConflict().Id;
+        ap.Put("lww", "k", "later");
+        eu.Take(ap.State.Documents.ExportChanges());
+        eu.Replica.Apply(new ConflictResolve(id, ConflictChoice.Latest));
+
+        // A copy of the state has the version and its settlement as separate changes.
+        ap.Take(eu.State.Documents.ExportChanges().Where(change => change.Settlement is null));
+        ap.Replica.Apply(new ConflictResolve(id, ConflictChoice.Latest));
+        Collect(regions, changes);
+        Deliver(regions, changes);
+
+        Assert.Equal(ap.Contents(), eu.Contents());
+    }
+
+    [Fact]
     public void Regions_AnyOrderAndAnyDuplicates_ForgetNoLoser() => Properties.Hold(
         Scripts.Where(script => script.TrueForAll(step => step.Act is not (16 or 17))),
         script =>

@@ -26,6 +26,37 @@ public sealed record SettlementRecord(Settlement Settlement, DocumentVersion Res
 
     public bool Made(DocumentVersion version) => Result.Region == version.Region && Result.Dot == version.Dot;
 
+    /// <summary>
+    /// Combines two records of one write, in either order. A region can receive a version before the settlement that it
+    /// carried, and then logs that version as an ordinary later write.
+    /// </summary>
+    /// <returns>This instance if the other record adds nothing.</returns>
+    internal SettlementRecord Join(SettlementRecord other)
+    {
+        if (Settlement.Kind != SettlementKind.Overwritten)
+        {
+            return this;
+        }
+
+        if (other.Settlement.Kind != SettlementKind.Overwritten)
+        {
+            return other;
+        }
+
+        var known = VersionSet.Of(Settlement.Versions);
+        var versions = other.Settlement.Versions.Aggregate(known, (set, version) => set.Join(version));
+        var reason = Settlement.Reason ?? other.Settlement.Reason;
+
+        // A version that survives a drop returns with a later time.
+        var result = other.Result.At < Result.At ? other.Result : Result;
+        if (ReferenceEquals(versions, known) && reason == Settlement.Reason && ReferenceEquals(result, Result))
+        {
+            return this;
+        }
+
+        return new SettlementRecord(Settlement with { Versions = versions.Versions, Reason = reason }, result);
+    }
+
     internal static int CompareByTime(SettlementRecord left, SettlementRecord right) => DocumentVersion.CompareByTime(left.Result, right.Result);
 }
 

@@ -91,12 +91,18 @@ public sealed partial class ConflictTable
     internal void Settle(string collection, string key, Settlement settlement, DocumentVersion result, in ApplyContext context)
     {
         var known = Get(settlement.Conflict) ?? new Conflict(settlement.Conflict, collection, key, settlement.Strategy, null, []);
-        if (known.Settlements.Any(record => record.Made(result)))
+        var added = new SettlementRecord(settlement, result);
+        var same = known.Settlements.FirstOrDefault(record => record.Made(result));
+        if (same is not null)
         {
-            return;
+            added = context.Rules.KeepsLosers ? same.Join(added) : same;
+            if (ReferenceEquals(added, same))
+            {
+                return;
+            }
         }
 
-        var all = known.Settlements.Append(new SettlementRecord(settlement, result)).ToList();
+        var all = known.Settlements.Where(record => !ReferenceEquals(record, same)).Append(added).ToList();
         all.Sort(SettlementRecord.CompareByTime);
         Put(known with { Settlements = all, Strategy = known.Live is null ? all[^1].Settlement.Strategy : known.Strategy }, context);
         Prune(context);
