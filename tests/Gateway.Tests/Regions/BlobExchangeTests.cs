@@ -90,7 +90,15 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
 
         var conflict = Assert.Single((await Client.ListConflictsAsync(collection: SyncEntry.BlobCollection, prefix: _name)).Items);
         Assert.Equal((ConflictStatuses.Open, 2), (conflict.Status, conflict.Versions.Count));
-        var backup = await _http.GetByteArrayAsync("/api/v1/cluster/backup?region=eu&blobs=true&record=false");
+        foreach (var region in All)
+        {
+            // The losing version survives the loss of the region that wrote it.
+            var replicas = regions.Gateway.Service<BlobRegions>().Find(region)!.Replicas;
+            Digest[] chunks = [.. lost.Chunk(Chunk).Select(part => ChunkStore.DigestOf(part))];
+            await Eventually.HoldsAsync(async () => !(await replicas.AreDurableAsync(chunks)).Contains(false));
+        }
+
+        var backup = await _http.GetByteArrayAsync("/api/v1/cluster/backup?region=us&record=false");
         Assert.True(backup.AsSpan().IndexOf(lost.AsSpan(0, Chunk)) > 0, "A backup must contain the blob that can still be selected.");
         var manifest = $$"""{"value":{{conflict.Versions[0].Value}}}""";
         (await regions.Api.PostAsync($"{Routes.Conflict(conflict.Id)}/resolve", manifest))

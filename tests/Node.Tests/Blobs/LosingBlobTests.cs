@@ -20,7 +20,7 @@ public sealed class LosingBlobTests
             var (state, _) = GoldenData.Open(data.Sub($"{region}/n1"));
             var peer = new ChunkStore(data.Sub($"{region}/n1/chunks"));
             var empty = new ChunkStore(data.Sub($"{region}/n2/chunks"));
-            var losing = state.Blobs.Losers.SelectMany(content => content.Chunks.All()).Where(peer.Has).ToList();
+            var losing = state.Blobs.Losers.SelectMany(loser => loser.Content.Chunks.All()).Where(peer.Has).ToList();
             var keeper = new ChunkKeeper(
                 "n2", empty, new FixedState(state), new BlobOptions(), () => [new Peer(peer)], NullLogger.Instance);
             using var stop = new CancellationTokenSource();

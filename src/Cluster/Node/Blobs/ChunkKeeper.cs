@@ -154,8 +154,8 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
     }
 
     /// <summary>
-    /// Only the region that wrote a losing version has its content, so a chunk that no peer has is not missing. A node
-    /// looks once when it has received the state, and then with each collection.
+    /// The content of a losing version can still be in transit from another region, so a chunk that no peer has is not
+    /// missing. A node looks once when it has received the state, and then with each collection.
     /// </summary>
     private async Task FetchLosersAsync(bool isDue, CancellationToken cancel)
     {
@@ -168,7 +168,7 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
         _hasSoughtLosers = losers.Count > 0;
         foreach (var loser in losers)
         {
-            foreach (var chunk in loser.Chunks.All().Where(chunk => !store.Has(chunk)))
+            foreach (var chunk in loser.Content.Chunks.All().Where(chunk => !store.Has(chunk)))
             {
                 if (!await TryFetchAsync(chunk, peers(), cancel))
                 {

@@ -18,10 +18,10 @@ public sealed partial class BlobTable
 
     // Derived: in the order in which they became known, and the content of versions that lost while nobody has overwritten them.
     private readonly CowTree<(long Number, string Id), BlobArrival> _arrivalsByNumber = new(Comparer<(long, string)>.Create(ByIndex));
-    private readonly CowTree<string, IReadOnlyList<BlobContent>> _losers = new(StringComparer.Ordinal);
+    private readonly CowTree<string, IReadOnlyList<LosingBlob>> _losers = new(StringComparer.Ordinal);
 
     // Derived: the content of the versions of open conflicts whose blob was written again, by the conflict's id.
-    private readonly CowTree<string, IReadOnlyList<BlobContent>> _held = new(StringComparer.Ordinal);
+    private readonly CowTree<string, IReadOnlyList<LosingBlob>> _held = new(StringComparer.Ordinal);
 
     /// <summary>How far the blobs that were here before blobs were exchanged have become changes for the other regions.</summary>
     public BlobAdoption Adoption { get; private set; } = BlobAdoption.None;
@@ -90,12 +90,12 @@ public sealed partial class BlobTable
     /// <summary>
     /// The chunks of all blobs and uploads, of arriving blobs, and of the losing blobs that a resolution can still
     /// select.
-    /// This region may never have received those of the last two.
+    /// Those of the last two can still be in transit.
     /// </summary>
     public List<Digest> ChunksToBackUp() => [.. _references.All().Select(pair => pair.Key)];
 
     /// <summary>The versions that a resolution can still select. The table must not change meanwhile.</summary>
-    public IEnumerable<BlobContent> Losers => _losers.All().Concat(_held.All()).SelectMany(pair => pair.Value);
+    public IEnumerable<LosingBlob> Losers => _losers.All().Concat(_held.All()).SelectMany(pair => pair.Value);
 
     /// <summary>Keeps the content of a conflict's versions, which the blob itself no longer has.</summary>
     /// <param name="versions">Null releases it.</param>
@@ -104,36 +104,51 @@ public sealed partial class BlobTable
         if (_held.TryGet(conflict, out var former))
         {
             _held.Remove(conflict);
-            Name(former.SelectMany(content => content.Chunks.All()), -1);
+            Name(ChunksOf(former), -1);
         }
 
         if (versions is not null)
         {
-            var contents = versions.Versions.Where(version => !version.IsDeletion)
-                .Select(version => BlobContent.Read(version.Value!.Value)).OfType<BlobContent>().ToList();
-            _held.Set(conflict, contents);
-            Name(contents.SelectMany(content => content.Chunks.All()), 1);
+            var losers = LosersOf(versions.Versions);
+            _held.Set(conflict, losers);
+            Name(ChunksOf(losers), 1);
         }
     }
 
-    /// <summary>Keeps the content of versions that lost, here where it is, as long as an operator can still decide for them.</summary>
+    /// <summary>Keeps the content of losing versions as long as a resolution can select them.</summary>
     internal void Keep(string id, VersionSet versions)
     {
         if (_losers.TryGet(id, out var former))
         {
             _losers.Remove(id);
-            Name(former.SelectMany(content => content.Chunks.All()), -1);
+            Name(ChunksOf(former), -1);
         }
 
         if (versions.Versions.Count > 1)
         {
             var latest = versions.Latest;
-            var losers = versions.Versions.Where(version => !ReferenceEquals(version, latest) && !version.IsDeletion)
-                .Select(version => BlobContent.Read(version.Value!.Value)).OfType<BlobContent>().ToList();
+            var losers = LosersOf(versions.Versions.Where(version => !ReferenceEquals(version, latest)));
             _losers.Set(id, losers);
-            Name(losers.SelectMany(content => content.Chunks.All()), 1);
+            Name(ChunksOf(losers), 1);
         }
     }
+
+    private static List<LosingBlob> LosersOf(IEnumerable<DocumentVersion> versions)
+    {
+        var losers = new List<LosingBlob>();
+        foreach (var version in versions)
+        {
+            if (version.Value is { } manifest && BlobContent.Read(manifest) is { } content)
+            {
+                losers.Add(new LosingBlob(WriterId.RegionOf(version.Region), content));
+            }
+        }
+
+        return losers;
+    }
+
+    private static IEnumerable<Digest> ChunksOf(IReadOnlyList<LosingBlob> losers) =>
+        losers.SelectMany(loser => loser.Content.Chunks.All());
 
     private BlobResult Arrive(BlobArrive arrive, in ApplyContext context)
     {

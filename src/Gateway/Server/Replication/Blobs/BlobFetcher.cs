@@ -41,7 +41,13 @@ internal sealed partial class BlobFetcher(
 
     private ClusterClient Cluster => blobs.Region.Cluster;
 
-    public async Task RunAsync(CancellationToken cancel)
+    public Task RunAsync(CancellationToken cancel)
+    {
+        var losers = new LoserFetcher(blobs, buffers, FetchAsync, logger);
+        return Task.WhenAll(FetchArrivalsAsync(cancel), losers.RunAsync(() => agent.HoldsOutbox, cancel));
+    }
+
+    private async Task FetchArrivalsAsync(CancellationToken cancel)
     {
         while (!cancel.IsCancellationRequested)
         {
