@@ -142,6 +142,7 @@ internal sealed class RegionWorld
             _random.NextDouble())
         {
             NeedsCopy = state.Regions.NeedsCopy,
+            CoordinatorSentMs = state.Inbox.CoordinatorSentMs,
         });
         foreach (var action in agent.TakeActions())
         {
@@ -234,7 +235,11 @@ internal sealed class RegionWorld
                 var recorded = coordinator.Apply(new CoordinatorRecord(push.Region, push.Session, push.Settled, push.Changes));
                 return recorded is ExchangeResult.CoordinatorStanding taken ? Reread(new PushAnswer(taken.Received, taken.Refusals)) : Refused(recorded);
             case PullRequest pull:
-                coordinator.Apply(new CoordinatorAck(name, pull.Held));
+                if (coordinator.Apply(new CoordinatorAck(name, pull.Held)) is ExchangeResult.CoordinatorRefused lost)
+                {
+                    return Refused(lost);
+                }
+
                 return Reread(CoordinatorAnswers.Pull(coordinator.State, pull, _ => false));
             case CopyRequest:
                 return Reread(new CopyAnswer(

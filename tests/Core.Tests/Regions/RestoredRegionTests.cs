@@ -131,6 +131,89 @@ public sealed class RestoredRegionTests
         Assert.All(RegionWorld.Names, region => Assert.Equal(7, world[region].State.Documents.Documents));
     }
 
+    [Theory]
+    [InlineData("log backend", 1000, 0)]
+    [InlineData("empty disks", 1000, 0)]
+    [InlineData("log backend", 3, 0)]
+    [InlineData("log backend", 1000, 10)]
+    [InlineData("empty disks", 3, 10)]
+    public void Coordinator_WritesMoreThanItHasLostUnawares_EveryWriteSurvives(string from, int keepEvents, int lost)
+    {
+        for (var seed = 0; seed < 5; seed++)
+        {
+            var world = new RegionWorld(seed, keepEvents, FormatTable.Newest);
+            var empty = world["eu"].FromSnapshot();
+            world.Put("eu", "k", "1");
+            world.Settle();
+            var copy = from == "empty disks" ? empty : world["eu"].FromSnapshot();
+            world.Put("eu", "k", "2");
+            world.Put("eu", "lost", "2");
+            world.Settle();
+
+            world.Restore("eu", copy);
+            world.Cut.UnionWith(["ap", "us"]);
+            for (var i = 0; i < 8; i++)
+            {
+                world.Put("eu", "k", "3");
+                world.Put("eu", $"new-{i}", "3");
+            }
+
+            world.Run(5000);
+            world.Line = (lost, 0);
+            world.Cut.Clear();
+            world.Run(5000);
+            world.Settle();
+
+            Assert.All(RegionWorld.Names, region => Assert.Equal(10, world[region].State.Documents.Documents));
+            Assert.All(RegionWorld.Names, region => Assert.Equal(["2", "3"], ValuesInConflict(world, region)));
+            Assert.All(RegionWorld.Names, region => Assert.Equal(world.Contents("eu"), world.Contents(region)));
+        }
+    }
+
+    [Fact]
+    public void Coordinator_WithoutALoss_KeepsItsWriterId_ThroughSessionsAndCopies()
+    {
+        var world = new RegionWorld(seed: 6, keepEvents: 3, FormatTable.Newest) { Line = (10, 10) };
+        for (var i = 0; i < 40; i++)
+        {
+            world.Cut.SymmetricExceptWith(i % 10 == 0 ? ["us"] : []);
+            world.Put("eu", $"k{i}", "1");
+            world.KillAgent("eu");
+            world.Run(1500);
+        }
+
+        world.Settle();
+
+        Assert.Contains(("us", Core.Regions.AgentPhase.Copying), world.Phases);
+        Assert.Equal("eu", world["eu"].State.Regions.Writer);
+    }
+
+    [Fact]
+    public void Coordinator_WritesAfterItsRecovery_NoChangeIsTakenForASkippedNumber()
+    {
+        var world = new RegionWorld(seed: 7, format: FormatTable.Newest);
+        world.Put("eu", "before", "1");
+        world.Settle();
+        var copy = world["eu"].FromSnapshot();
+        world.Put("us", "lost", "2");
+        world.Settle();
+        world.Restore("eu", copy);
+        world.Cut.UnionWith(["ap", "us"]);
+        world.Run(3000);
+        world.Cut.Clear();
+        world.Run(5000);
+        world.Settle();
+
+        for (var i = 0; i < 5; i++)
+        {
+            world.Put("eu", $"new-{i}", "3");
+        }
+
+        world.Settle();
+
+        Assert.All(RegionWorld.Names, region => Assert.Equal(7, world[region].State.Documents.Documents));
+    }
+
     [Fact]
     public void Region_RestoredUnderACoordinatorOfAnEarlierFormat_IsHeardOnceItHasCaughtUp()
     {

@@ -31,6 +31,9 @@ public sealed record AgentSight(long NowMs, bool HasWaiting, IReadOnlyList<Origi
 {
     /// <summary>Whether the region was restored and has not completed a copy since, in whichever session.</summary>
     public bool NeedsCopy { get; init; }
+
+    /// <summary>See <see cref="StateMachine.Documents.Inbox.CoordinatorSentMs"/>.</summary>
+    public long CoordinatorSentMs { get; init; }
 }
 
 /// <summary>Something that an agent wants done; the outcome comes back to it under the same id, in any order with others.</summary>

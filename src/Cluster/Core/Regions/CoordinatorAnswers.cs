@@ -61,10 +61,24 @@ public static class CoordinatorAnswers
     /// <remarks>
     /// The asking region's own name, which every release ignores as a position, says that writer ids are accepted.
     /// </remarks>
-    public static IReadOnlyList<OriginPosition> CopyPositions(ClusterState state, string region) =>
-        state.Formats.Rules.RenamesRestoredWriters
-            ? [.. PositionsOfOthers(state, region), new OriginPosition(region, 0)]
-            : PositionsOfOthers(state, region);
+    public static IReadOnlyList<OriginPosition> CopyPositions(ClusterState state, string region)
+    {
+        var others = PositionsOfOthers(state, region);
+        if (!state.Formats.Rules.RenamesRestoredWriters)
+        {
+            return others;
+        }
+
+        var sentMs = state.Coordinator.SessionStarts.LatestSentMs;
+        return SessionStarts.WithSentMs([.. others, new OriginPosition(region, 0)], sentMs);
+    }
+
+    /// <summary>
+    /// Whether the region's position may be from before a loss. No pull may be answered until it is acknowledged.
+    /// </summary>
+    public static bool IsInDoubt(ClusterState state, PullRequest request) =>
+        state.Coordinator.DoubtedAfter(request.Region) is not null
+        || state.Coordinator.SessionStarts.Contradict(request.Held, state.Regions.Self);
 
     private static IReadOnlyList<OriginPosition> PositionsOfOthers(ClusterState state, string region) =>
         state.Regions.Settings is not { } settings

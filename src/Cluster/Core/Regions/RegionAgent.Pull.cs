@@ -50,8 +50,10 @@ public sealed partial class RegionAgent
         if (_pulled is null && !IsOpen(AgentStep.Pull) && !(_fetching && _wasEmpty))
         {
             _wasEmpty = false;
+            var durable = SessionStarts.WithSentMs(held, _sight.CoordinatorSentMs);
+            var waitMs = _fetching ? 0 : settings.PullWaitMs;
             Send(AgentStep.Pull, new PullRequest(
-                settings.Region, held, _asked ?? held, settings.MaxChanges, settings.MaxBytes, _fetching ? 0 : settings.PullWaitMs));
+                settings.Region, durable, _asked ?? held, settings.MaxChanges, settings.MaxBytes, waitMs));
         }
     }
 

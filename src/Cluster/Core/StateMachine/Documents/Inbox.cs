@@ -22,6 +22,10 @@ public sealed class Inbox : StateTable
     /// <summary>By name; those from which something came.</summary>
     public IEnumerable<InboxOrigin> Origins => _origins.All().Select(pair => pair.Value);
 
+    /// <summary>When the coordinator sent the latest of its own changes that is applied here; 0 if unknown.</summary>
+    /// <seealso cref="SessionStarts"/>
+    public long CoordinatorSentMs { get; private set; }
+
     public InboxOrigin Get(string origin) =>
         _origins.TryGet(origin, out var known) ? known : new InboxOrigin(origin, 0, new long[InboxOrigin.Kinds]);
 
@@ -30,7 +34,7 @@ public sealed class Inbox : StateTable
         _ when settings is null => new ExchangeResult.RegionUnknown(""),
         InboxApply apply => Follow(apply, settings, documents, context),
         InboxMerge merge => Merge(merge, documents, context),
-        InboxMerged merged => Merged(merged, settings),
+        InboxMerged merged => Merged(merged, settings, context),
         _ => throw new UnreachableException(command.GetType().Name),
     };
 
@@ -54,6 +58,10 @@ public sealed class Inbox : StateTable
             {
                 documents.Accept(change, context);
                 applied[(int)change.Kind - 1]++;
+                if (apply.Origin == settings.Coordinator)
+                {
+                    NoteSent(change.SentMs, context);
+                }
             }
         }
 
@@ -72,8 +80,9 @@ public sealed class Inbox : StateTable
         return new ExchangeResult.InboxApplied(0);
     }
 
-    private ExchangeResult.InboxApplied Merged(InboxMerged merged, RegionSettings settings)
+    private ExchangeResult.InboxApplied Merged(InboxMerged merged, RegionSettings settings, in ApplyContext context)
     {
+        NoteSent(SessionStarts.SentMsOf(merged.Positions), context);
         foreach (var (name, number) in merged.Positions)
         {
             if (settings.Knows(name) && name != settings.Self && Get(name) is var origin && number > origin.Position)
@@ -85,10 +94,34 @@ public sealed class Inbox : StateTable
         return new ExchangeResult.InboxApplied(0);
     }
 
-    internal override IEnumerable<SnapshotRecord> Freeze() => SnapshotRecord.Of(ExchangeFormat.InboxOriginTag, _origins.Freeze(), Write);
+    private void NoteSent(long sentMs, in ApplyContext context)
+    {
+        if (context.Rules.RenamesRestoredWriters)
+        {
+            CoordinatorSentMs = Math.Max(CoordinatorSentMs, sentMs);
+        }
+    }
+
+    internal override IEnumerable<SnapshotRecord> Freeze()
+    {
+        var origins = SnapshotRecord.Of(ExchangeFormat.InboxOriginTag, _origins.Freeze(), Write);
+        var sentMs = CoordinatorSentMs;
+        if (sentMs == 0)
+        {
+            return origins;
+        }
+
+        return origins.Append(new SnapshotRecord(ExchangeFormat.CoordinatorSentTag, writer => writer.VarInt(sentMs)));
+    }
 
     internal override bool Restore(byte tag, ref ByteReader reader)
     {
+        if (tag == ExchangeFormat.CoordinatorSentTag)
+        {
+            CoordinatorSentMs = reader.VarInt();
+            return true;
+        }
+
         if (tag != ExchangeFormat.InboxOriginTag)
         {
             return false;

@@ -44,25 +44,25 @@ internal sealed class RegionRecovery(
     /// <summary>Checks whether a region reports a position that the coordinator's logs have never reached.</summary>
     public void Compare(string region, IReadOnlyList<OriginPosition> positions, in ApplyContext context)
     {
-        if (SettingsIn(context) is not { IsCoordinator: true } settings
-            || region == settings.Self
-            || !settings.Knows(region)
-            || coordinator.DoubtedAfter(region) is not null)
+        if (TrustingIn(region, context) is { } settings
+            && positions.Any(each => settings.Knows(each.Origin) && each.Number > ReceivedOf(each.Origin)))
         {
-            return;
+            RecoverCoordinator(settings, context);
+        }
+    }
+
+    /// <summary>Checks whether a region has other changes than the coordinator's log under the same numbers.</summary>
+    /// <returns>Whether it has.</returns>
+    public bool CompareSessions(string region, IReadOnlyList<OriginPosition> positions, in ApplyContext context)
+    {
+        if (TrustingIn(region, context) is not { } settings
+            || !coordinator.SessionStarts.Contradict(positions, settings.Self))
+        {
+            return false;
         }
 
-        if (!positions.Any(each => settings.Knows(each.Origin) && each.Number > (coordinator.Get(each.Origin)?.Received ?? 0)))
-        {
-            return;
-        }
-
-        var own = coordinator.Get(settings.Self);
-        RenameUnsent(settings, outbox.Changes.Concat(own?.After(0) ?? []), context);
-        coordinator.Doubt(settings, after: own?.Pruned ?? 0);
-
-        // The log has the versions with their former clocks, so the other regions must copy the state instead.
-        own?.GoOnAfter(own.Received);
+        RecoverCoordinator(settings, context);
+        return true;
     }
 
     /// <summary>A copy of the coordinator's state is complete.</summary>
@@ -81,6 +81,45 @@ internal sealed class RegionRecovery(
     private RegionSettings? SettingsIn(in ApplyContext context) =>
         context.Rules.RenamesRestoredWriters ? regions.Settings : null;
 
+    /// <returns>Null unless this is the coordinator, and it has no reason yet to doubt the region's position.</returns>
+    private RegionSettings? TrustingIn(string region, in ApplyContext context)
+    {
+        if (SettingsIn(context) is not { IsCoordinator: true } settings || region == settings.Self)
+        {
+            return null;
+        }
+
+        return settings.Knows(region) && coordinator.DoubtedAfter(region) is null ? settings : null;
+    }
+
+    private long ReceivedOf(string origin) => coordinator.Get(origin)?.Received ?? 0;
+
+    private void RecoverCoordinator(RegionSettings settings, in ApplyContext context)
+    {
+        if (coordinator.Get(settings.Self) is not { } own)
+        {
+            RenameUnsent(settings, outbox.Changes, context);
+            coordinator.Doubt(settings, after: 0);
+            return;
+        }
+
+        var acknowledged = coordinator.AcknowledgedByAll(own, settings);
+        if (own.Pruned > acknowledged)
+        {
+            // The log has overflowed, so any version can have been written since the loss.
+            Rename(settings, documents.ExportChanges().Concat(outbox.Changes), keptDot: _ => 0, context);
+        }
+        else
+        {
+            RenameUnsent(settings, outbox.Changes.Concat(own.After(0)), context);
+        }
+
+        coordinator.Doubt(settings, after: Math.Min(acknowledged, own.Pruned));
+
+        // The log has the versions with their former clocks, so the other regions must copy the state instead.
+        coordinator.GoOnAfter(own, own.Received, settings, context);
+    }
+
     private void RenameWriter(RegionSettings settings, in ApplyContext context)
     {
         var writer = WriterId.New(settings.Self, $"{nodes.Cluster} {context.Time}");
@@ -88,14 +127,22 @@ internal sealed class RegionRecovery(
     }
 
     /// <param name="unsent">They include every change that this region has made since the loss.</param>
-    private void RenameUnsent(RegionSettings settings, IEnumerable<ChangeEvent> unsent, in ApplyContext context)
+    private void RenameUnsent(RegionSettings settings, IEnumerable<ChangeEvent> unsent, in ApplyContext context) =>
+        Rename(settings, unsent, keptDot: version => version.Dot - 1, context);
+
+    /// <param name="keptDot">The last number before a version that is certainly from before the loss.</param>
+    private void Rename(
+        RegionSettings settings,
+        IEnumerable<ChangeEvent> changes,
+        Func<DocumentVersion, long> keptDot,
+        in ApplyContext context)
     {
         var former = regions.Writer;
         RenameWriter(settings, context);
 
         // For each document, the last number that the former writer id keeps.
-        var kept = unsent.Where(change => !change.Again && change.Version?.Region == former)
-            .GroupBy(change => (change.Collection, Key: change.Key!), change => change.Version!.Dot - 1)
+        var kept = changes.Where(change => !change.Again && change.Version?.Region == former)
+            .GroupBy(change => (change.Collection, Key: change.Key!), change => keptDot(change.Version!))
             .Select(dots => (Document: dots.Key, Dot: dots.Min()))
             .ToList();
         foreach (var (document, dot) in kept)

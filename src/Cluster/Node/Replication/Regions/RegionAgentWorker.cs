@@ -122,6 +122,7 @@ public sealed partial class RegionAgentWorker(
             RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20))
         {
             NeedsCopy = state.Regions.NeedsCopy,
+            CoordinatorSentMs = state.Inbox.CoordinatorSentMs,
         });
     }
 

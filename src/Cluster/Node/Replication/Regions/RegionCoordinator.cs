@@ -119,8 +119,11 @@ public sealed class RegionCoordinator : IRegionLink, IDisposable
     private async Task NoteAsync(PullRequest request, CancellationToken cancel)
     {
         var (now, last) = (_time.GetTimestamp(), _noted.GetValueOrDefault(request.Region, long.MinValue));
-        var isNews = _store.Peek(state => request.Held.Any(held => held.Number > state.Coordinator.Acknowledged(request.Region, held.Origin)));
-        if (isNews && (last == long.MinValue || _time.GetElapsedTime(last, now).TotalMilliseconds >= NoteMs))
+        var isNews = _store.Peek(state => request.Held.Any(held =>
+            held.Origin != SessionStarts.SentAtOrigin
+            && held.Number > state.Coordinator.Acknowledged(request.Region, held.Origin)));
+        var isDue = last == long.MinValue || _time.GetElapsedTime(last, now).TotalMilliseconds >= NoteMs;
+        if ((isNews && isDue) || _store.Peek(state => CoordinatorAnswers.IsInDoubt(state, request)))
         {
             _noted[request.Region] = now;
             await ExecuteAsync(new CoordinatorAck(request.Region, request.Held), cancel);

@@ -14,6 +14,10 @@ public sealed class CoordinatorTable : StateTable
     // By region; see DoubtedAfter.
     private readonly CowTree<string, long> _doubted = new(StringComparer.Ordinal);
 
+    private readonly CowTree<string, SkippedNumbers> _skipped = new(StringComparer.Ordinal);
+
+    public SessionStarts SessionStarts { get; } = new();
+
     /// <summary>By name.</summary>
     public IEnumerable<OriginLog> Origins => _origins.Values;
 
@@ -58,6 +62,31 @@ public sealed class CoordinatorTable : StateTable
         }
     }
 
+    /// <summary>The last change of an origin that every other region is known to have.</summary>
+    internal long AcknowledgedByAll(OriginLog log, RegionSettings settings) => settings.Regions
+        .Where(region => region != log.Origin)
+        .Select(region => Acknowledged(region, log.Origin))
+        .DefaultIfEmpty(log.Received)
+        .Min();
+
+    /// <summary>See <see cref="OriginLog.GoOnAfter"/>.</summary>
+    internal void GoOnAfter(OriginLog log, long number, RegionSettings settings, in ApplyContext context)
+    {
+        var after = _skipped.TryGet(log.Origin, out var earlier) ? earlier.After : log.Received;
+        log.GoOnAfter(number);
+        if (!context.Rules.RenamesRestoredWriters)
+        {
+            return;
+        }
+
+        _skipped.Set(log.Origin, new SkippedNumbers(log.Origin, after, log.Received));
+        if (log.Origin == settings.Self)
+        {
+            // Every region now copies the state, so its earlier position no longer matters.
+            SessionStarts.Clear();
+        }
+    }
+
     internal ExchangeResult Apply(CoordinatorCommand command, RegionSettings? settings, in ApplyContext context)
     {
         if (settings?.IsCoordinator != true)
@@ -70,7 +99,7 @@ public sealed class CoordinatorTable : StateTable
         {
             CoordinatorHello hello => Known(hello.Region, settings) ?? Hello(hello, settings),
             CoordinatorRecord record => Known(record.Region, settings) ?? Record(record, settings, context),
-            CoordinatorAck ack => Known(ack.Region, settings) ?? Acknowledge(ack, settings),
+            CoordinatorAck ack => Known(ack.Region, settings) ?? Acknowledge(ack, settings, context),
             _ => throw new UnreachableException(command.GetType().Name),
         };
     }
@@ -89,7 +118,8 @@ public sealed class CoordinatorTable : StateTable
         }
 
         // What lies between is lost here. The region hears so first, and offers what it has again before the log goes on without it.
-        if (hello.Session == log.Session)
+        var isRepeated = hello.Session == log.Session;
+        if (isRepeated)
         {
             log.Skip(hello.Settled);
         }
@@ -97,7 +127,16 @@ public sealed class CoordinatorTable : StateTable
         log.Begin(hello.Session);
         log.Settle(hello.Settled);
         Prune(log, settings);
-        return new ExchangeResult.CoordinatorStanding(log.Received, [.. log.Refusals(hello.Settled)]);
+        if (!_skipped.TryGet(log.Origin, out var skipped))
+        {
+            return new ExchangeResult.CoordinatorStanding(log.Received, [.. log.Refusals(hello.Settled)]);
+        }
+
+        // Skipped numbers that the region has settled are lost changes too.
+        var hasLost = !isRepeated && hello.Settled > skipped.After;
+        return new ExchangeResult.CoordinatorStanding(
+            hasLost ? skipped.After : log.Received,
+            [.. log.Refusals(hello.Settled), .. skipped.Refusals(hello.Settled)]);
     }
 
     private ExchangeResult Record(CoordinatorRecord record, RegionSettings settings, in ApplyContext context)
@@ -115,6 +154,7 @@ public sealed class CoordinatorTable : StateTable
                 RefusalCodes.Overloaded, $"{settings.Self} has not taken in what {log.Origin} sent before: the log has room when it has.");
         }
 
+        _skipped.Remove(log.Origin);
         log.Settle(record.Settled);
         foreach (var change in record.Changes)
         {
@@ -141,10 +181,13 @@ public sealed class CoordinatorTable : StateTable
             if (ChangeRules.Refuse(change, settings, context) is { } refusal)
             {
                 log.Refuse(refusal);
+                continue;
             }
-            else
+
+            log.Record(change);
+            if (log.Origin == settings.Self && context.Rules.RenamesRestoredWriters)
             {
-                log.Record(change);
+                SessionStarts.Note(log.Session, change);
             }
         }
 
@@ -152,7 +195,7 @@ public sealed class CoordinatorTable : StateTable
         return new ExchangeResult.CoordinatorStanding(log.Received, [.. log.Refusals(record.Settled)]);
     }
 
-    private ExchangeResult Acknowledge(CoordinatorAck ack, RegionSettings settings)
+    private ExchangeResult Acknowledge(CoordinatorAck ack, RegionSettings settings, in ApplyContext context)
     {
         var doubtedAfter = DoubtedAfter(ack.Region);
         _doubted.Remove(ack.Region);
@@ -166,14 +209,14 @@ public sealed class CoordinatorTable : StateTable
             if (origin == settings.Self && number > doubtedAfter)
             {
                 var own = LogOf(origin);
-                own.GoOnAfter(Math.Max(number, own.Received));
+                GoOnAfter(own, Math.Max(number, own.Received), settings, context);
                 continue;
             }
 
             // A position beyond the log is one from before this coordinator lost it: what has such numbers by now the region would never ask for.
             if (LogOf(origin) is var log && number > log.Received)
             {
-                log.GoOnAfter(number);
+                GoOnAfter(log, number, settings, context);
             }
             else if (number > Acknowledged(ack.Region, origin))
             {
@@ -187,12 +230,12 @@ public sealed class CoordinatorTable : StateTable
 
     private void Prune(OriginLog log, RegionSettings settings)
     {
-        var others = settings.Regions.Where(region => region != log.Origin).ToList();
-        log.Prune(
-            others.Count == 0 ? log.Received : others.Min(region => Acknowledged(region, log.Origin)),
-            Taken(log, settings),
-            settings.KeepEvents,
-            settings.KeepEventBytes);
+        var acknowledged = AcknowledgedByAll(log, settings);
+        log.Prune(acknowledged, Taken(log, settings), settings.KeepEvents, settings.KeepEventBytes);
+        if (log.Origin == settings.Self)
+        {
+            SessionStarts.Prune(acknowledged);
+        }
     }
 
     /// <summary>What this region's own state has of an origin: whoever is overtaken gets that as a copy.</summary>
@@ -227,7 +270,10 @@ public sealed class CoordinatorTable : StateTable
         var logs = Origins.Select(log => log.Freeze()).ToList();
         var doubted = _doubted.Freeze().All().Select(
             pair => new SnapshotRecord(ExchangeFormat.DoubtedRegionTag, writer => writer.String(pair.Key).VarInt(pair.Value)));
-        return logs.SelectMany(records => records).Concat(doubted).Concat(_acknowledged.Freeze().All().Select(pair => new SnapshotRecord(
+        var recovery = doubted
+            .Concat(SnapshotRecord.Of(ExchangeFormat.SkippedNumbersTag, _skipped.Freeze(), SkippedNumbers.Write))
+            .Concat(SessionStarts.Freeze());
+        return logs.SelectMany(records => records).Concat(recovery).Concat(_acknowledged.Freeze().All().Select(pair => new SnapshotRecord(
             ExchangeFormat.OriginAcknowledgedTag, writer => writer.String(pair.Key.Region).String(pair.Key.Origin).VarInt(pair.Value))));
     }
 
@@ -247,6 +293,13 @@ public sealed class CoordinatorTable : StateTable
                 return true;
             case ExchangeFormat.DoubtedRegionTag:
                 _doubted.Set(reader.String(), reader.VarInt());
+                return true;
+            case ExchangeFormat.SkippedNumbersTag:
+                var skipped = SkippedNumbers.Read(ref reader);
+                _skipped.Set(skipped.Origin, skipped);
+                return true;
+            case ExchangeFormat.SessionStartTag:
+                SessionStarts.Restore(ref reader);
                 return true;
             case ExchangeFormat.OriginAcknowledgedTag:
                 _acknowledged.Set((reader.String(), reader.String()), reader.VarInt());

@@ -114,6 +114,13 @@ public sealed record CoordinatorAck(string Region, IReadOnlyList<OriginPosition>
 {
     private protected override ExchangeResult Exchange(ClusterState state, in ApplyContext context)
     {
+        if (state.RegionRecovery.CompareSessions(Region, Positions, context))
+        {
+            // The region's next session learns of the loss, and offers its changes again.
+            return new ExchangeResult.CoordinatorRefused(
+                RefusalCodes.StaleSession, $"{state.Regions.Self} has lost changes that {Region} has.");
+        }
+
         state.RegionRecovery.Compare(Region, Positions, context);
         return base.Exchange(state, context);
     }

@@ -11,6 +11,9 @@ internal static class ExchangeFormat
     public const byte OriginRefusalTag = 88;
     public const byte OriginAcknowledgedTag = 89;
     public const byte DoubtedRegionTag = 173;
+    public const byte SkippedNumbersTag = 177;
+    public const byte SessionStartTag = 178;
+    public const byte CoordinatorSentTag = 179;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
