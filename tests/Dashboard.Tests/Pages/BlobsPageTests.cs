@@ -34,6 +34,24 @@ public class BlobsPageTests : ConsoleContext
         });
     }
 
+    [Theory]
+    [InlineData(0, 5.0)]
+    [InlineData(1, null)]
+    public void Abort_WhoseUploadContinuesOrIsReplaced_StaysOpen(int startedLaterS, double? speed)
+    {
+        var upload = new BlobUploadView("big", 7, 4 * MiB, MiB, 1, (int)MiB, "text/plain", At, At, At.AddDays(1));
+        Gateway.Answer("GET", Routes.BlobUpload("big"), upload);
+        var page = Show(Status(Upload(MiB, null)));
+        Press(page, "blob-abort");
+        Type(page, "confirm-input", "big");
+
+        Feed.Delta(Topics.Blobs, Status(Upload(2 * MiB, speed) with { StartedAt = At.AddSeconds(startedLaterS) }));
+
+        Eventually(page, () => Assert.Equal("2097152", page.Find("progress").GetAttribute("value")));
+        Assert.Single(All(page, "blob-abort"));
+        Assert.Equal("big", Find(page, "confirm-input").GetAttribute("value"));
+    }
+
     [Fact]
     public void Transfer_WithANameThatTurnsTextAround_ShowsItForWhatItIs() =>
         Assert.DoesNotContain('\u202e', Find(Show(Status(Upload(MiB, 5) with { Id = "a\u202efdp.exe" })), "blob-transfer").TextContent);

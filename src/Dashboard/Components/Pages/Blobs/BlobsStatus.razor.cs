@@ -8,7 +8,18 @@ public partial class BlobsStatus
 
     private BlobUploadView? _aborted;
 
+    /// <summary>The blob whose dialog was opened last.</summary>
+    private string? _lastOpened;
+
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Blobs, Topics.Lag];
+
+    /// <summary>A blob has one upload at a time. Its row, and so its open dialog, outlasts a replacement.</summary>
+    private static (string, string, DateTimeOffset?) KeyOf(BlobTransfer item) =>
+        (item.Id, item.Kind, item.Kind == BlobTransferKinds.Upload ? null : item.StartedAt);
+
+    /// <summary>The dialog belongs to the button, and must stay open to report that its upload has continued.</summary>
+    private bool OffersAbort(BlobTransfer item) =>
+        item.Kind == BlobTransferKinds.Upload && (item.Paused || item.Id == _lastOpened);
 
     private string Progress(BlobTransfer item)
     {
