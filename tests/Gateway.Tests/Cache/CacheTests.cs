@@ -73,6 +73,10 @@ public sealed class CacheTests(ClusterFixture cluster)
 
         (await _api.PutAsync(Path, """{"value":3}""", ("If-Match", first))).Ok();
         (await _api.DeleteAsync(Path, ("If-Match", first))).Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.RevisionMismatch);
+        var stale = $$"""{"operations":[{"op":"put","cache":"expected","value":5,"revision":{{first.Trim('"')}}}]}""";
+        var inBatch = (await _api.PostAsync(Routes.Batch, stale)).Ok()["results"][0];
+        Assert.Equal(ErrorCodes.RevisionMismatch, inBatch.GetProperty("code").GetString());
+        Assert.False(inBatch.TryGetProperty("current", out _));
         Assert.Equal(3, (await _api.GetAsync(Path)).Ok()["value"].GetInt32());
 
         (await _api.DeleteAsync(Path, ("If-Match", "*"))).Ok();

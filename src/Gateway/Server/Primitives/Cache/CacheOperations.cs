@@ -27,6 +27,8 @@ internal sealed class CacheOperations(ClusterClient cluster) : IOperations
         _ => null,
     };
 
+    public ProblemResult? ProblemInBatch(CommandResult result) => CacheProblems.InBatch(result);
+
     private CachePut Put(OperationBody operation)
     {
         var (key, expiry) = (operation.Name("cache"), ExpiryMembers.Resolve(operation, cluster));

@@ -9,15 +9,25 @@ internal static class CacheProblems
 
     public static readonly ProblemResult Miss = new(CacheMiss, "No cache layer has the key: it was never written, or it was deleted, expired or evicted.");
 
-    public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result is not CommandResult.CacheMismatch { Revision: var revision }
-        ? null
-        : new ProblemResult(ApiProblems.RevisionMismatch,
-            revision is null ? "The key is not in the cache." : $"The cache key has revision {revision}. Read it again before retrying.")
-            .With("current", revision is null ? null : new CurrentRevision(Value: null, revision.Value));
+    public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
+    {
+        CommandResult.CacheMismatch { Revision: { } revision } =>
+            Mismatch(revision).With("current", new CurrentRevision(Value: null, revision)),
+        CommandResult.CacheMismatch => new ProblemResult(ApiProblems.RevisionMismatch, "The key is not in the cache.")
+            .With<object?>("current", null),
+        _ => null,
+    };
+
+    /// <summary>In a batch, <c>current</c> has a value. A mismatch knows only the revision, so it omits it.</summary>
+    public static ProblemResult? InBatch(CommandResult result) =>
+        result is CommandResult.CacheMismatch { Revision: { } revision } ? Mismatch(revision) : null;
 
     public static ProblemResult TooLarge(int bytes) => new(
         ApiProblems.PayloadTooLarge, $"A cache value must have at most {CacheTable.MaxValueBytes} bytes, but this one has {bytes}.")
     {
         Field = "value",
     };
+
+    private static ProblemResult Mismatch(long revision) =>
+        new(ApiProblems.RevisionMismatch, $"The cache key has revision {revision}. Read it again before retrying.");
 }

@@ -42,7 +42,7 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
         writer.WriteStartObject();
         if (!feature.TryWrite(writer, result, calendar))
         {
-            WriteProblem(writer, views.ProblemOf(result, calendar));
+            WriteProblem(writer, feature.ProblemInBatch(result) ?? views.ProblemOf(result, calendar));
         }
 
         writer.WriteEndObject();
@@ -55,12 +55,6 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
         writer.WriteString("detail"u8, problem.Detail);
         foreach (var (name, value) in problem.Extensions)
         {
-            // In a batch, 'current' is a whole object. The mismatch of a cached value knows only its revision.
-            if (name == "current" && value.ValueKind == JsonValueKind.Object && !value.TryGetProperty("value", out _))
-            {
-                continue;
-            }
-
             writer.WritePropertyName(name);
             JsonSerializer.Serialize(writer, value, ApiJson.Options);
         }

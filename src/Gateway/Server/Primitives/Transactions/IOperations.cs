@@ -28,6 +28,9 @@ internal interface IOperations
     /// <summary>Writes the members of a result of a batch that has values as they are stored.</summary>
     /// <returns>False when <see cref="ViewOf"/> has what there is to say.</returns>
     bool TryWrite(Utf8JsonWriter writer, CommandResult result, LeaseCalendar calendar) => false;
+
+    /// <summary>The error of a refused operation in a batch; null if it equals that of a single request.</summary>
+    ProblemResult? ProblemInBatch(CommandResult result) => null;
 }
 
 /// <summary>An operation that was read, and the feature that can say what became of it.</summary>
