@@ -38,7 +38,7 @@ public sealed partial class QuorateClient
         PostAsync<IssueTokenResponse>($"{Routes.Account(account)}/tokens", new IssueTokenRequest(purpose, (long?)timeToLive?.TotalMilliseconds), cancellation);
 
     /// <summary>
-    /// Lets a person choose how he signs in to an account, with a link that is good once. Earlier invitations end.
+    /// Creates a single-use link with which a user sets up an account's passkey or password. Earlier invitations end.
     /// </summary>
     /// <exception cref="QuorateException"><c>account_not_found</c>.</exception>
     public Task<InviteResponse> InviteAsync(string account, string? reason = null, CancellationToken cancellation = default) =>

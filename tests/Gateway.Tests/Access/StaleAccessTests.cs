@@ -8,7 +8,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Access;
 
-/// <summary>Deleted roles and earlier invitations grant nothing, also before an upgrade is finalized.</summary>
+/// <summary>Deleted roles and earlier invitations grant nothing, also before the log format is raised.</summary>
 [Trait("Category", "Slow")]
 public sealed class StaleAccessTests : IAsyncLifetime
 {

@@ -46,7 +46,7 @@ public sealed record ApprovalVote(long Id, string Account, bool Agrees) : Comman
     }
 }
 
-/// <summary>Makes use of an approval, which is good once.</summary>
+/// <summary>Uses an approval, which is single-use.</summary>
 public sealed record ApprovalUse(string Account, string Fingerprint) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, context);

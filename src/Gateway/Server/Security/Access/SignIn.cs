@@ -7,7 +7,7 @@ using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Access;
 
-/// <summary>Lets browsers in: with a token that somebody types, or with a link that is good once.</summary>
+/// <summary>Signs browsers in, with a token that the user types or with a single-use link.</summary>
 internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProvider time) : ISignInLinks
 {
     private static readonly TimeSpan LinkLasts = TimeSpan.FromMinutes(10);
