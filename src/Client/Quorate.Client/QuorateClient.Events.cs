@@ -14,7 +14,7 @@ public sealed partial class QuorateClient
     /// <summary>Events that are kept, oldest first.</summary>
     /// <param name="pattern">Of topics; null: all.</param>
     /// <param name="after">
-    /// Only events with a higher id, such as the <see cref="Page{T}.Position"/> of an earlier page.
+    /// Only events with a higher id. To continue from an earlier page, call <see cref="ReplayEventsAsync"/>.
     /// </param>
     /// <exception cref="QuorateException"><c>position_expired</c> if some of them are no longer retained.</exception>
     public Task<Page<BusEventView>> ListEventsAsync(
@@ -22,6 +22,19 @@ public sealed partial class QuorateClient
         GetAsync<Page<BusEventView>>(
             WithQuery(Routes.Events, ("pattern", pattern), ("after", Text(after)), ("limit", Text(limit)), ("cursor", cursor)),
             cancellation);
+
+    /// <summary>The next page of retained events, oldest first. No event since the position is omitted.</summary>
+    /// <param name="position">
+    /// The <see cref="Page{T}.Position"/> of an earlier page. Null starts at the oldest retained event.
+    /// </param>
+    /// <param name="pattern">Of topics; null: all.</param>
+    /// <exception cref="QuorateException">
+    /// <c>position_expired</c> if some events are no longer retained, or if the cluster was restored or replaced.
+    /// </exception>
+    public Task<Page<BusEventView>> ReplayEventsAsync(
+        string? position, string? pattern = null, int? limit = null, CancellationToken cancellation = default) =>
+        GetAsync<Page<BusEventView>>(
+            WithQuery(Routes.Events, ("pattern", pattern), ("after", position), ("limit", Text(limit))), cancellation);
 
     /// <summary>What happened to the cluster and to what clients hold, newest first. Filters that are null let everything through.</summary>
     /// <param name="kind">What it is about, such as <c>lock</c> or <c>node</c>.</param>

@@ -18,7 +18,7 @@ public sealed partial class QuorateClient
         var messages = ReadEventsAsync<LiveMessage, LiveMessage?>(
             null,
             (last, message) => message.Kind == LiveKinds.Missed ? last : message,
-            last => WithQuery(route, ("after", Text(last?.Version))),
+            last => last is null ? route : ResumedAt(route, last.Version),
             cancellation,
             last => last?.Cluster);
         await foreach (var message in messages)
@@ -35,6 +35,15 @@ public sealed partial class QuorateClient
                 cancellation,
                 ReporterFor($"Watching {route}").Report);
         }
+    }
+
+    /// <summary>Replaces the position at which the caller began, if the route has one.</summary>
+    private static string ResumedAt(string route, long version)
+    {
+        var parts = route.Split('?', 2);
+        var query = HttpUtility.ParseQueryString(parts.ElementAtOrDefault(1) ?? "");
+        query["after"] = Text(version);
+        return $"{parts[0]}?{query}";
     }
 
     /// <summary>Reads server-sent events, and reconnects at the position after the last one.</summary>

@@ -24,11 +24,11 @@ public sealed record Page<T>(IReadOnlyList<T> Items, string? NextCursor, long? T
     public IReadOnlyList<TimeGap>? Gaps { get; init; }
 
     /// <summary>
-    /// In the list of retained events: the id up to which the page has searched, including events that did not match.
+    /// In the list of retained events: an opaque value that names the cluster, and how far the page has searched.
     /// Send it as <c>after</c> to continue later.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Position { get; init; }
+    public string? Position { get; init; }
 }
 
 /// <summary>What can be shown beside that of other regions.</summary>

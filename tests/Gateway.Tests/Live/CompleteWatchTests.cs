@@ -84,18 +84,21 @@ public sealed class CompleteWatchTests(ClusterFixture cluster) : IClassFixture<C
     {
         await ExecuteAsync([Event(_name), Event(_name)]);
         var page = await Client.ListEventsAsync(_name, limit: 1);
-        var first = page.Position!.Value;
-        var position = first + 1;
+        var first = page.Items[0].Id!.Value;
+        var position = (await Client.ReplayEventsAsync(page.Position, _name)).Position;
         for (var published = 0; published < EventTable.KeptEvents; published += 1000)
         {
             await ExecuteAsync(Enumerable.Repeat(Event("other"), 1000));
-            position = (await Client.ListEventsAsync(_name, after: position)).Position!.Value;
+            position = (await Client.ReplayEventsAsync(position, _name)).Position;
         }
 
-        Assert.Equal(first + 1 + EventTable.KeptEvents, position);
+        var last = first + 1 + EventTable.KeptEvents;
+        Assert.Equal($"{last}@{(await Client.GetEventStatisticsAsync()).Cluster}", position);
         Assert.Equal(first + 2, (await Client.ListEventsAsync(after: first + 1)).Items[0].Id);
         Assert.Equal(first + 2, (await Client.ListEventsAsync()).Items[0].Id);
-        foreach (var start in new[] { "after=0", $"after={first}", $"after={position + 1}", $"cursor={page.NextCursor}" })
+        string[] starts =
+            ["after=0", $"after={first}", $"after={page.Position}", $"after={last + 1}", $"cursor={page.NextCursor}"];
+        foreach (var start in starts)
         {
             (await cluster.Api.GetAsync($"{Routes.Events}?{start}"))
                 .Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, start.Split('=')[0]);
@@ -105,6 +108,24 @@ public sealed class CompleteWatchTests(ClusterFixture cluster) : IClassFixture<C
             cancel => Client.WatchAsync($"{Routes.WatchEvents}?after={first}", cancel), item => item, _limit.Token);
         var missed = await Assert.ThrowsAsync<QuorateException>(async () => await late.FirstAsync(_limit.Token));
         Assert.Equal(ErrorCodes.PositionExpired, missed.Code);
+    }
+
+    [Fact]
+    public async Task Watch_FromThePositionOfAPage_ContinuesAfterADisconnect()
+    {
+        var position = (await Client.ReplayEventsAsync(null)).Position;
+        await ExecuteAsync([Event(_name)]);
+        using var http = new HttpClient(new OneMessageEach()) { BaseAddress = cluster.Address };
+        var route = $"{Routes.WatchEvents}?pattern={_name}.%23&after={position}";
+        await using var watch = new QuorateClient(http).WatchAsync(route, _limit.Token).GetAsyncEnumerator();
+        Assert.True(await watch.MoveNextAsync());
+        var first = watch.Current;
+
+        await ExecuteAsync([Event(_name)]);
+
+        Assert.True(await watch.MoveNextAsync());
+        Assert.Equal([LiveKinds.Delta, LiveKinds.Delta], [first.Kind, watch.Current.Kind]);
+        Assert.Equal(1, watch.Current.Payload.GetProperty("events").GetArrayLength());
     }
 
     private static KvWatchPayload PayloadOf(LiveMessage message) =>
@@ -127,4 +148,24 @@ public sealed class CompleteWatchTests(ClusterFixture cluster) : IClassFixture<C
 
     private Task<CommandResult> ExecuteAsync(IEnumerable<Command> commands) =>
         cluster.Cluster.ExecuteAsync(new Batch([.. commands]), WriteOptions.None, _limit.Token);
+
+    /// <summary>Ends each stream of server-sent events after its first message.</summary>
+    private sealed class OneMessageEach() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            using var response = await base.SendAsync(request, cancellationToken);
+            var content = response.EnsureSuccessStatusCode().Content;
+            using var lines = new StreamReader(await content.ReadAsStreamAsync(cancellationToken));
+            string? line;
+            do
+            {
+                line = await lines.ReadLineAsync(cancellationToken);
+            }
+            while (line?.StartsWith("data:", StringComparison.Ordinal) == false);
+
+            return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent($"{line}\n") };
+        }
+    }
 }

@@ -52,7 +52,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.All(resumed, topic => Assert.Equal([LiveKinds.Missed, LiveKinds.Snapshot], topic.Select(message => message.Kind)));
         Assert.Equal("old", Payload<KvWatchPayload>(resumed[Keys].Last()).Items.Single().Value!.Value.GetString());
         Assert.Equal([kept, .. later], Payload<BusPayload>(resumed[Orders].Last()).Events.Select(item => item.Id!.Value));
-        var polled = (await _cluster.Api.GetAsync($"{Routes.Events}?after={undone}")).Ok()["items"];
+        var polled = (await _cluster.Api.GetAsync($"{Routes.Events}?after={kept}")).Ok()["items"];
         Assert.Equal(later, polled.EnumerateArray().Select(item => item.GetProperty("id").GetInt64()));
     }
 
@@ -88,6 +88,45 @@ public sealed class RestoreTests : IAsyncLifetime
         var (plainId, delta) = await FirstEventAsync(_cluster, $"&after={last.Version}&eventIds=version");
         Assert.Equal((LiveKinds.Delta, $"{delta.Version}"), (delta.Kind, plainId));
         Assert.Equal(LiveKinds.Delta, (await FirstEventAsync(_cluster, $"&after={last.Version}", delta.Cluster)).Message.Kind);
+    }
+
+    [Fact]
+    public async Task Replay_AfterARestore_FailsFromAnEarlierPosition_ButNotFromALaterOne()
+    {
+        await PublishAsync();
+        await BackUpAsync();
+        var undone = await PublishAsync();
+        var earlier = (await ReplayAsync("")).Ok()["position"].GetString();
+
+        await RestoreAsync();
+        var later = (await ReplayAsync("")).Ok()["position"].GetString();
+        var next = await PublishAsync();
+
+        foreach (var query in new[] { $"after={undone}", $"after={earlier}" })
+        {
+            (await ReplayAsync(query)).Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, "after");
+        }
+
+        Assert.Equal(next, (await ReplayAsync($"after={later}")).Ok()["items"][0].GetProperty("id").GetInt64());
+    }
+
+    [Fact]
+    public async Task Replay_AtAClusterThatStartedEmpty_Fails_AlsoIfItHasMoreEvents()
+    {
+        await using var former = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
+        for (var i = 0; i < 2; i++)
+        {
+            (await former.Api.PostAsync(Routes.EventsOf("orders"), """{"payload":1}""")).Ok();
+            await PublishAsync();
+        }
+
+        var page = (await former.Api.GetAsync($"{Routes.Events}?limit=1")).Ok();
+
+        var after = $"after={page["position"]}";
+        foreach (var query in new[] { after, $"{after}&from=2020-01-01T00:00:00Z", $"cursor={page["nextCursor"]}" })
+        {
+            (await ReplayAsync(query)).Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, query.Split('=')[0]);
+        }
     }
 
     [Fact]
@@ -210,6 +249,8 @@ public sealed class RestoreTests : IAsyncLifetime
     private async Task PutAsync(string value) => (await _cluster.Api.PutAsync(Routes.Key("k"), $$"""{"value":"{{value}}"}""")).Ok();
 
     private async Task<long> PublishAsync() => (await _cluster.Api.PostAsync(Routes.EventsOf("orders"), """{"payload":1}""")).Ok()["id"].GetInt64();
+
+    private Task<Answer> ReplayAsync(string query) => _cluster.Api.GetAsync($"{Routes.Events}?{query}");
 
     private async Task BackUpAsync()
     {

@@ -4,7 +4,8 @@ using System.Text.Json;
 namespace Quorate.Client;
 
 /// <summary>Messages as events of the cluster. A lost connection is opened again and goes on where it ended, as far back as events are kept.</summary>
-internal sealed class ClusterSubscription(IReadOnlyList<Uri> gateways, string? token, string topic, long after) : ISyncSubscription
+internal sealed class ClusterSubscription(
+    IReadOnlyList<Uri> gateways, string? token, string topic, long after, long? cluster) : ISyncSubscription
 {
     private readonly CancellationTokenSource _left = new();
     private readonly DateTimeOffset _subscribedAt = DateTimeOffset.UtcNow;
@@ -30,7 +31,14 @@ internal sealed class ClusterSubscription(IReadOnlyList<Uri> gateways, string? t
         };
         var name = Topics.Bus + EventTopic(topic);
         var seen = new SeenEvents(after, _subscribedAt);
-        await using var messages = feed.Subscribe([name], new Dictionary<string, long> { [name] = after }, either.Token).GetAsyncEnumerator();
+        var resumeFrom = new Dictionary<string, long> { [name] = after };
+        if (cluster is not null)
+        {
+            // On a quiet topic, no message names the cluster before it is replaced.
+            resumeFrom[Topics.ClusterOf(name)] = cluster.Value;
+        }
+
+        await using var messages = feed.Subscribe([name], resumeFrom, either.Token).GetAsyncEnumerator();
         while (await NextAsync(messages, cancellation))
         {
             if (messages.Current.Kind == LiveKinds.Missed)

@@ -83,7 +83,7 @@ public sealed class ClusterSyncBackend : ISyncBackend
     {
         // Events are numbered and kept for a while: reading on from the newest one misses none, however long connecting takes.
         var statistics = await AskAsync(_client.GetEventStatisticsAsync, refusal: null, cancellation);
-        return new ClusterSubscription(_gateways, _token, topic, statistics!.LastId);
+        return new ClusterSubscription(_gateways, _token, topic, statistics!.LastId, statistics.Cluster);
     }
 
     /// <remarks>Each request has an owner of its own, because the cluster's locks are reentrant by owner.</remarks>

@@ -91,6 +91,11 @@ public sealed record EventStatistics(
     long LocalPublished,
     long Delivered,
     int Subscribers,
-    IReadOnlyList<EventTopicCount> Topics);
+    IReadOnlyList<EventTopicCount> Topics)
+{
+    /// <summary>The cluster that the ids belong to, as in the messages of the live feed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Cluster { get; init; }
+}
 
 public sealed record EventTopicCount(string Topic, long Published, DateTimeOffset LastAt);

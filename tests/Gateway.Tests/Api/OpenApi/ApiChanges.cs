@@ -25,10 +25,12 @@ internal sealed partial class ApiChanges(ApiDescription before, ApiDescription a
 
     /// <summary>
     /// Differences from the document of 0.2.0 that change no request or response. These parameters were always required, and <c>current</c> now has one
-    /// schema for keys and documents. The id of a watch's event is described as a string, and a number is still accepted.
+    /// schema for keys and documents. The position of a watch or a replay is described as a string,
+    /// and a number is still accepted.
     /// </summary>
     [GeneratedRegex(@"^GET /api/v1/(series(/export)?: query query|alerts/preview: query expression) is required now$"
         + @"|^GET /api/v1/\w+:watch: (query after|header Last-Event-ID) is string instead of integer$"
+        + @"|^GET /api/v1/events: query after is string instead of integer$"
         + @"|: 4\d\d: \$\.current\.(revision|rev|value|modifiedAt) can be missing now$")]
     private static partial Regex Correction();
 

@@ -24,6 +24,9 @@ public sealed partial class EventTable
     /// <summary>The id of the event that follows <paramref name="sequence"/>, whether or not it is still kept.</summary>
     public long NextAfter(long sequence) => ToId(ToStored(sequence) + 1);
 
+    /// <summary>Whether a restore has left out this id. If the former cluster used it, its event is undone.</summary>
+    public bool IsUndone(long id) => _restores.Any(point => id > point.LastEvent && id < point.EventPosition);
+
     internal override void Restored() => _restores = RestorePoint.Read(records);
 
     /// <param name="index">See <see cref="RestorePoint.Index"/>.</param>

@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
 using Quorate.Gateway.Records;
 using Quorate.Node.Hosting;
 
@@ -147,12 +144,9 @@ public sealed partial class ChangeFeed : IDisposable
 
     private ClusterTag NoteCluster(ClusterState state)
     {
-        var id = state.Nodes.Cluster;
-        if (id.Value != _tag.Id)
+        if (state.Nodes.Cluster.Value != _tag.Id)
         {
-            // JavaScript represents 52 bits exactly.
-            var number = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(id.Value))) >> 12;
-            _tag = new ClusterTag(id.Value, id.IsNone ? null : (long)number);
+            _tag = ClusterTag.Of(state);
         }
 
         return _tag;
@@ -192,6 +186,4 @@ public sealed partial class ChangeFeed : IDisposable
             Changed.Beat();
         }
     }
-
-    private sealed record ClusterTag(string Id, long? Number);
 }

@@ -19,7 +19,6 @@ internal sealed record ResumePoint(long? Version, long? Cluster, bool HasCluster
     private const string Field = "after";
     private const string IdsField = "eventIds";
     private const string VersionAlone = "version";
-    private const char Separator = '@';
 
     /// <exception cref="InvalidArgumentException">It is no id of an event.</exception>
     public static ValueTask<ResumePoint?> BindAsync(HttpContext context, ParameterInfo parameter)
@@ -28,11 +27,10 @@ internal sealed record ResumePoint(long? Version, long? Cluster, bool HasCluster
         var isHeader = request.Headers[Header].ToString().Length > 0;
         var field = isHeader ? Header : Field;
         var id = (isHeader ? request.Headers[Header] : request.Query[Field]).ToString();
-        var parts = id.Split(Separator, 2);
-        long? version = id.Length > 0 ? Read(field, parts[0], id) : null;
-        long? cluster = parts.Length > 1 ? Read(field, parts[1], id) : ReadCluster(request);
+        var position = id.Length > 0 ? Read(field, id) : null;
+        var cluster = position?.Cluster ?? ReadCluster(request);
         var hasClusterInIds = QueryFilters.Word(context, IdsField, [VersionAlone, "cluster"]) != VersionAlone;
-        return ValueTask.FromResult<ResumePoint?>(new ResumePoint(version, cluster, hasClusterInIds));
+        return ValueTask.FromResult<ResumePoint?>(new ResumePoint(position?.Version, cluster, hasClusterInIds));
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
@@ -79,7 +77,7 @@ internal sealed record ResumePoint(long? Version, long? Cluster, bool HasCluster
 
         if (HasClusterInIds && message.Cluster is { } cluster)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"{message.Version}{Separator}{cluster}");
+            return new ClusterPosition(message.Version, cluster).ToString();
         }
 
         return message.Version;
@@ -99,8 +97,6 @@ internal sealed record ResumePoint(long? Version, long? Cluster, bool HasCluster
                 Headers.LastEventCluster, $"'{Headers.LastEventCluster}' must be the cluster of an event, but is '{text}'.");
     }
 
-    private static long Read(string field, string part, string id) =>
-        long.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        ? number
-        : throw new InvalidArgumentException(field, $"'{field}' must be the id of an event, but is '{id}'.");
+    private static ClusterPosition Read(string field, string id) => ClusterPosition.Parse(id)
+        ?? throw new InvalidArgumentException(field, $"'{field}' must be the id of an event, but is '{id}'.");
 }

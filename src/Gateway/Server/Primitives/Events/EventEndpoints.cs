@@ -4,6 +4,7 @@ using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 
@@ -32,7 +33,8 @@ internal static class EventEndpoints
     }
 
     /// <summary>
-    /// Lists retained events, oldest first, for replay from any event id. With a time range, reads from the archive, which lags by a few seconds.
+    /// Lists retained events, oldest first, for replay from a position. With a time range, reads from the archive,
+    /// which lags by a few seconds.
     /// </summary>
     private static Query<Page<BusEventView>> ListEvents(
         PageQuery page, EventQuery query, RangeQuery range, RecordReader archive, Region region, HttpContext context)
@@ -114,7 +116,11 @@ internal static class EventEndpoints
             bus.Published,
             bus.Delivered,
             bus.Subscribers,
-            [.. state.Events.Topics().Where(topic => context.Rights().Reads(AccessAreas.Events, topic.Topic)).OrderByDescending(topic => topic.Published).Take(ShownTopics).Select(EventViews.Of)]));
+            [.. state.Events.Topics().Where(topic => context.Rights().Reads(AccessAreas.Events, topic.Topic))
+                .OrderByDescending(topic => topic.Published).Take(ShownTopics).Select(EventViews.Of)])
+        {
+            Cluster = ClusterTag.Of(state).Number,
+        });
     }
 
     /// <summary>Returns the event bus routing rules.</summary>

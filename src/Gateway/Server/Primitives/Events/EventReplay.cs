@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Events;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 
@@ -9,8 +10,14 @@ internal sealed class EventReplay(EventQuery query, PageQuery page, Rights right
 {
     public async Task<IResult> ReadRetainedAsync(ClusterClient cluster, CancellationToken cancel)
     {
-        var cursor = page.AfterNumber;
-        var read = await cluster.ReadAsync(state => Read(state.Events, cursor), cancel);
+        if (page.IsPart && query.After?.Cluster is not null)
+        {
+            throw new InvalidArgumentException(
+                EventQuery.AfterField, "A position belongs to one region, so it cannot be used in a list of all.");
+        }
+
+        var cursor = ReadCursor();
+        var read = await cluster.ReadAsync(state => Read(state, cursor), cancel);
         if (read.Expiry is not null)
         {
             return read.Expiry;
@@ -18,19 +25,26 @@ internal sealed class EventReplay(EventQuery query, PageQuery page, Rights right
 
         if (page.IsPart)
         {
-            return page.Answer(read.Events, EventViews.Of, CursorOf, isOfRegions: true);
+            return page.Answer(read.Events, EventViews.Of, item => Cursor.Of(item.Sequence), isOfRegions: true);
         }
 
-        var found = page.Cut(read.Events, EventViews.Of, CursorOf);
-        var position = found.NextCursor is null ? read.LastId : found.Items[^1].Id;
-        return TypedResults.Ok(found with { Position = position });
+        var found = page.Cut(read.Events, EventViews.Of, item => Cursor.Of(PositionAt(item.Sequence)));
+        var lastId = found.NextCursor is null ? read.LastId : found.Items[^1].Id!.Value;
+        return TypedResults.Ok(found with { Position = PositionAt(lastId) });
+
+        string PositionAt(long id) => new ClusterPosition(id, read.Cluster).ToString();
     }
 
     /// <returns>A page whose gaps include the ids that the archive lacks.</returns>
     public async Task<Page<BusEventView>> ReadArchivedAsync(
         RecordReader archive, RecordRange range, ClusterClient cluster, CancellationToken cancel)
     {
-        var after = query.After ?? 0;
+        if (query.After is { } position)
+        {
+            await RequireOwnHistoryAsync(position, cluster, cancel);
+        }
+
+        var after = query.After?.Version ?? 0;
         var ids = new EventIdGaps(cluster, after);
         if (RecordReader.PositionOf(page) is var (at, key))
         {
@@ -55,20 +69,65 @@ internal sealed class EventReplay(EventQuery query, PageQuery page, Rights right
         }
     }
 
-    private static string CursorOf(BusEvent item) => Cursor.Of(item.Sequence);
-
-    private Reading Read(EventTable events, long? cursor)
+    /// <summary>The archive is readable without a quorum, which only a position with a cluster needs.</summary>
+    private static async Task RequireOwnHistoryAsync(
+        ClusterPosition position, ClusterClient cluster, CancellationToken cancel)
     {
-        if (FindExpiry(events, cursor) is { } expiry)
+        if (position.Cluster is not null)
         {
-            return new([], events.LastSequence, expiry);
+            await cluster.ReadAsync(state => state.AppliedIndex, cancel);
         }
 
-        var matches = events.After(Math.Max(query.After ?? 0, cursor ?? 0)).Where(item => Matches(item.Topic));
-        return new([.. matches.Take(page.Limit + 1)], events.LastSequence, Expiry: null);
+        if (cluster.Peek(state => FindOtherHistory(state, position)) is { } reason)
+        {
+            throw new RefusedRequestException(Expired(reason, EventQuery.AfterField));
+        }
     }
 
-    private ProblemResult? FindExpiry(EventTable events, long? cursor)
+    /// <returns>Why the position is not in this cluster's history; null if nothing shows that.</returns>
+    private static string? FindOtherHistory(ClusterState state, ClusterPosition position)
+    {
+        if (position.Cluster is not null && position.Cluster != ClusterTag.Of(state).Number)
+        {
+            return "The cluster was restored or replaced since the position, or the position is of another region.";
+        }
+
+        if (state.Events.IsUndone(position.Version))
+        {
+            return $"The cluster was restored to a state before the event {position.Version}.";
+        }
+
+        return null;
+    }
+
+    private static ProblemResult Expired(string reason, string field)
+    {
+        var advice = "Omit 'after' and 'cursor' to start at the oldest retained event, "
+            + "or read the archive with 'from'.";
+        return new(ApiProblems.PositionExpired, $"{reason} {advice}") { Field = field };
+    }
+
+    private ClusterPosition? ReadCursor()
+    {
+        if (page.AfterName is not { } text)
+        {
+            return null;
+        }
+
+        return ClusterPosition.Parse(text) ?? throw Cursor.Invalid();
+    }
+
+    private Reading Read(ClusterState state, ClusterPosition? cursor)
+    {
+        var events = state.Events;
+        var after = Math.Max(query.After?.Version ?? 0, cursor?.Version ?? 0);
+        var matches = events.After(after).Where(item => Matches(item.Topic));
+        var expiry = FindExpiry(state, cursor);
+        List<BusEvent> found = expiry is null ? [.. matches.Take(page.Limit + 1)] : [];
+        return new(found, events.LastSequence, ClusterTag.Of(state).Number, expiry);
+    }
+
+    private ProblemResult? FindExpiry(ClusterState state, ClusterPosition? cursor)
     {
         // Each region numbers its own events. In a list of all regions, the cursor can be the id of any of them.
         if (page.IsPart && cursor is not null)
@@ -76,33 +135,40 @@ internal sealed class EventReplay(EventQuery query, PageQuery page, Rights right
             return null;
         }
 
-        if (new[] { query.After, cursor }.Max() is not { } after)
+        if (query.After is not null && FindOtherHistory(state, query.After) is { } ofAfter)
+        {
+            return Expired(ofAfter, EventQuery.AfterField);
+        }
+
+        if (cursor is not null && FindOtherHistory(state, cursor) is { } ofCursor)
+        {
+            return Expired(ofCursor, Cursor.Field);
+        }
+
+        if (new[] { query.After?.Version, cursor?.Version }.Max() is not { } after)
         {
             return null;
         }
 
-        string reason;
+        var events = state.Events;
+        var field = after == cursor?.Version ? Cursor.Field : EventQuery.AfterField;
         if (after > events.LastSequence && !page.IsPart)
         {
-            reason = $"The newest event has the id {events.LastSequence}, so {after} belongs to another cluster.";
-        }
-        else if (after < events.LastSequence && events.NextAfter(after) < events.FirstSequence)
-        {
-            reason = $"The events after {after} and before {events.FirstSequence} are no longer retained.";
-        }
-        else
-        {
-            return null;
+            var reason = $"The newest event has the id {events.LastSequence}, so {after} belongs to another cluster.";
+            return Expired(reason, field);
         }
 
-        var advice = "Omit 'after' and 'cursor' to start at the oldest retained event, "
-            + "or read the archive with 'from'.";
-        var field = after == cursor ? Cursor.Field : EventQuery.AfterField;
-        return new(ApiProblems.PositionExpired, $"{reason} {advice}") { Field = field };
+        if (after < events.LastSequence && events.NextAfter(after) < events.FirstSequence)
+        {
+            var reason = $"The events after {after} and before {events.FirstSequence} are no longer retained.";
+            return Expired(reason, field);
+        }
+
+        return null;
     }
 
     private bool Matches(string topic) =>
         TopicPattern.Matches(query.Pattern, topic) && rights.Reads(AccessAreas.Events, topic);
 
-    private sealed record Reading(List<BusEvent> Events, long LastId, ProblemResult? Expiry);
+    private sealed record Reading(List<BusEvent> Events, long LastId, long? Cluster, ProblemResult? Expiry);
 }
