@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Cache;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Counters;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Elections;
@@ -148,6 +149,16 @@ public sealed class VoteBindingTests
         Assert.Equal(passed, _log.Apply(A, vote, key: "k"));
         Assert.IsType<CommandResult.IdempotencyKeyReused>(_log.Apply(A, Add with { Delta = 1 }, key: "k"));
         Assert.Equal(100, _log.State.Counters.Get("x")!.Value);
+    }
+
+    [Fact]
+    public void Retry_OfAMergedDefinition_JoinsItsPendingMotion()
+    {
+        var merge = new ConditionalChange(0, new LimitPut("x", 1, 1000)) { IsMerge = true };
+
+        var pending = Assert.IsType<ConsortiumResult.Voted>(_log.Apply(A, MotionPropose.Of(merge, Hour), key: "k"));
+
+        Assert.Equal(pending, _log.Apply(A, merge, key: "k"));
     }
 
     [Fact]

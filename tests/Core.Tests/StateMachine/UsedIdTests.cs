@@ -47,6 +47,33 @@ public sealed class UsedIdTests
         Assert.Equal(version, _replica.State.Kv.Get("k")!.Version);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(72)]
+    public void Retry_WithAnotherCommand_IsRecognizedByItsRequest_AlsoAfterAnEviction(int largeResults)
+    {
+        _replica.Apply(new FormatRaise(12));
+        Send(Put, "first", digest: 1);
+        _replica.Apply(Put, key: "without digest");
+        for (var i = 0; i < largeResults; i++)
+        {
+            _replica.Apply(new GatewayMemo(default, new byte[1_000_000]), key: $"large{i}");
+        }
+
+        _replica = _replica.Restarted();
+
+        Assert.IsType<CommandResult.ResultUnavailable>(Send(Memo, "first", digest: 1));
+        Assert.IsType<CommandResult.IdempotencyKeyReused>(Send(Memo, "first", digest: 2));
+        Assert.IsNotType<CommandResult.IdempotencyKeyReused>(Send(Put, "without digest", digest: 3));
+        Assert.Equal(2, _replica.State.Kv.Get("k")!.Version);
+
+        CommandResult Send(Command command, string key, long digest)
+        {
+            var envelope = new CommandEnvelope(default, command, IdempotencyKey: key) { RequestDigest = digest };
+            return _replica.Append(Core.Raft.EntryKind.Command, CommandCodec.Encode(envelope));
+        }
+    }
+
     [Fact]
     public void FullTable_RefusesNewKeys_UntilTheOldestHaveHadTheirTime()
     {

@@ -30,6 +30,54 @@ public sealed class IdempotencyTests(ClusterFixture cluster)
         Assert.Equal("later", (await cluster.Api.GetAsync(Routes.Blob(_name))).Text);
     }
 
+    [Theory]
+    [InlineData("tokens", false)]
+    [InlineData("tokens", true)]
+    [InlineData("invitations", false)]
+    public async Task Retry_ThatWouldIssueAnotherSecret_IsRecognized_AndIssuesNone(string kind, bool isNumbered)
+    {
+        var api = cluster.Api;
+        var account = Routes.Account(_name);
+        (await api.PutAsync(account, """{"roles":["viewer"]}""")).Ok();
+        (string, string)[] headers = [Key];
+        if (isNumbered)
+        {
+            var session = (await api.PostAsync(Routes.Sessions, """{"ttlMs":60000}""")).Ok(HttpStatusCode.Created);
+            headers = [(Headers.SessionId, session["id"].GetString()!), (Headers.Sequence, "1")];
+        }
+
+        (await api.PostAsync($"{account}/{kind}", "{}", headers)).Ok();
+        var before = (await api.GetAsync(account)).Ok();
+        var retry = await api.PostAsync($"{account}/{kind}", "{ }", headers);
+        var other = await api.PostAsync($"{account}/tokens", """{"purpose":"other"}""", headers);
+
+        Assert.Equal(ErrorCodes.ResultUnavailable, retry["code"].GetString());
+        Assert.Equal(ErrorCodes.IdempotencyKeyReused, other["code"].GetString());
+        Assert.Equal(before.Text, (await api.GetAsync(account)).Ok().Text);
+        (await api.DeleteAsync(account)).Ok();
+    }
+
+    [Fact]
+    public async Task Retry_OfAMergedDefinition_IsRecognized_WhateverHappenedToTheOmittedSettings()
+    {
+        var api = cluster.Api;
+        var limit = $"{Routes.Limits}/{_name}";
+        (await api.PutAsync(limit, """{"permits":1,"windowMs":1000}""")).Ok();
+        var first = (await PutAsync(2)).Ok();
+        Assert.Equal(first.Text, (await PutAsync(2)).Ok().Text);
+
+        (await api.PutAsync(limit, """{"permits":3,"windowMs":5000}""")).Ok();
+        (await PutAsync(2)).Problem(HttpStatusCode.Conflict, ErrorCodes.ResultUnavailable, Headers.IdempotencyKey);
+        (await PutAsync(4))
+            .Problem(HttpStatusCode.UnprocessableEntity, ErrorCodes.IdempotencyKeyReused, Headers.IdempotencyKey);
+        Assert.Equal(3, (await api.GetAsync(limit)).Ok()["permits"].GetInt32());
+
+        (await api.DeleteAsync(limit)).Ok();
+        (await PutAsync(2)).Problem(HttpStatusCode.Conflict, ErrorCodes.ResultUnavailable, Headers.IdempotencyKey);
+
+        Task<Answer> PutAsync(int permits) => api.PutAsync(limit, $$"""{"permits":{{permits}}}""", Key);
+    }
+
     [Fact]
     public async Task PartOfAnUpload_RejectsAKey()
     {

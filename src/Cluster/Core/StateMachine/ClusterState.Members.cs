@@ -60,6 +60,11 @@ public sealed partial class ClusterState
             return new CommandResult.Malformed("");
         }
 
+        if (envelope.RequestDigest is not null && !Formats.Rules.RecognizesRequests)
+        {
+            return new CommandResult.Malformed("");
+        }
+
         request = envelope.Request;
         if (Consortium.Gate.Refuse(envelope, body.Length, audit.Length, signer) is { } refusal)
         {
@@ -74,12 +79,22 @@ public sealed partial class ClusterState
     }
 
     /// <summary>A write and the proposal of that write are one request, so they share an idempotency key or a sequence number.</summary>
-    private Command RequestOf(Command command) => command switch
+    private Command RequestOf(Command command)
     {
-        MotionPropose propose when Consortium.IsolatesMembers => CommandCodec.TryDecodeBody(propose.Change) ?? command,
-        Definitions.ConditionalChange { IsMerge: true } merge => merge.Change,
-        _ => command,
-    };
+        var write = command;
+        if (command is MotionPropose propose && Consortium.IsolatesMembers)
+        {
+            write = CommandCodec.TryDecodeBody(propose.Change) ?? command;
+        }
+
+        // The revision from which a definition was merged is not the caller's, and differs in a retry.
+        if (write is Definitions.ConditionalChange { IsMerge: true } merge && Formats.Rules.KeepsConcurrentEdits)
+        {
+            return merge.Change;
+        }
+
+        return write;
+    }
 
     /// <summary>The result to remember for a retry. The end of a pending motion replaces it.</summary>
     private CommandResult BindToMotion(Command command, CommandResult result) =>

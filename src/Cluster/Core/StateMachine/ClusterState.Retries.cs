@@ -123,7 +123,8 @@ public sealed partial class ClusterState
             return RetryTable.Fingerprint(body);
         }
 
-        return RetryTable.Fingerprint(CommandCodec.Body(WithoutUpload(RequestOf(envelope.Command)), isCanonical: true));
+        var command = CommandCodec.Body(WithoutUpload(RequestOf(envelope.Command)), isCanonical: true);
+        return RetryFingerprint.Of(RetryTable.Fingerprint(command), envelope.RequestDigest);
 
         bool IsOfBody(ReadOnlyMemory<byte>? kept) =>
             kept is { } known && known.Span.SequenceEqual(RetryTable.Fingerprint(body).Span);

@@ -298,7 +298,9 @@ public sealed partial class ClusterState
     /// <param name="reply">Log index of the request that got it first; null when it is a refusal that nobody got before.</param>
     private CommandResult GiveAgain(CommandEnvelope envelope, CommandResult answer, long? reply)
     {
-        if (envelope.Withdrawable && reply is { } index && answer is not (CommandResult.IdempotencyKeyReused or CommandResult.SequenceReused))
+        var isRefused = answer
+            is CommandResult.IdempotencyKeyReused or CommandResult.SequenceReused or CommandResult.ResultUnavailable;
+        if (envelope.Withdrawable && reply is { } index && !isRefused)
         {
             Grants.Repeat(new Sharer(envelope.Request, index, envelope.Session));
         }

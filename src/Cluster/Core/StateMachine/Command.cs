@@ -119,6 +119,12 @@ public sealed record CommandEnvelope(
 {
     /// <summary>Longest <see cref="IdempotencyKey"/>, in characters.</summary>
     public const int MaxIdempotencyKey = 128;
+
+    /// <summary>
+    /// Identifies the caller's request, whose retry can become another command. See
+    /// <see cref="Sessions.RetryFingerprint"/>. Only from <see cref="Formats.LogRules.RecognizesRequests"/> on.
+    /// </summary>
+    public long? RequestDigest { get; init; }
 }
 
 /// <summary>The bytes of a <see cref="CommandEnvelope"/>, as they stand in the log.</summary>
@@ -136,7 +142,8 @@ public static class CommandCodec
         /// <summary>Says all by itself.</summary>
         Withdrawable = 16,
         Audit = 32,
-        All = Session | IdempotencyKey | Reason | Fence | Withdrawable | Audit,
+        RequestDigest = 64,
+        All = Session | IdempotencyKey | Reason | Fence | Withdrawable | Audit | RequestDigest,
     }
 
     public static byte[] Encode(CommandEnvelope envelope)
@@ -177,6 +184,11 @@ public static class CommandCodec
             | (envelope.Fence is null ? Parts.None : Parts.Fence)
             | (envelope.Withdrawable ? Parts.Withdrawable : Parts.None)
             | (envelope.Audit is null ? Parts.None : Parts.Audit);
+        if (envelope.RequestDigest is not null)
+        {
+            parts |= Parts.RequestDigest;
+        }
+
         writer.Byte((byte)parts);
         writer.Int64(envelope.Request.Client);
         writer.VarInt(envelope.Request.Number);
@@ -200,6 +212,11 @@ public static class CommandCodec
         {
             writer.String(fence.Lock);
             writer.VarInt(fence.Token);
+        }
+
+        if (envelope.RequestDigest is { } digest)
+        {
+            writer.Int64(digest);
         }
 
         if (envelope.Audit is { } audit)
@@ -234,10 +251,14 @@ public static class CommandCodec
         var key = parts.HasFlag(Parts.IdempotencyKey) ? reader.String() : null;
         var reason = parts.HasFlag(Parts.Reason) ? reader.String() : null;
         Fence? fence = parts.HasFlag(Parts.Fence) ? new Fence(reader.String(), reader.VarInt()) : null;
+        long? digest = parts.HasFlag(Parts.RequestDigest) ? reader.Int64() : null;
         audit = parts.HasFlag(Parts.Audit) ? AuditFormat.SkipContext(ref reader) : default;
         command = data[reader.Position..];
         var body = StateFormats.Commands.Read(ref reader);
         reader.End();
-        return new CommandEnvelope(request, body, session, key, reason, fence, parts.HasFlag(Parts.Withdrawable));
+        return new CommandEnvelope(request, body, session, key, reason, fence, parts.HasFlag(Parts.Withdrawable))
+        {
+            RequestDigest = digest,
+        };
     }
 }

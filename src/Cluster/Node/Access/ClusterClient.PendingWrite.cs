@@ -85,6 +85,11 @@ public sealed partial class ClusterClient
 
         private static CommandEnvelope EnvelopeOf(ClusterClient client, long number, Command command, WriteOptions options) =>
             new(new RequestId(client._clientId, number), command, options.Session, options.IdempotencyKey, options.Reason, options.Fence, RequestWithdraw.IsFor(command),
-                command is { IsRenewal: true } and not ElectionCampaign || !client._mirror.Formats.Rules.SaysWhoActs ? null : options.Audit);
+                command is { IsRenewal: true } and not ElectionCampaign || !client._mirror.Formats.Rules.SaysWhoActs
+                    ? null
+                    : options.Audit)
+            {
+                RequestDigest = client._mirror.Formats.Rules.RecognizesRequests ? options.RequestDigest : null,
+            };
     }
 }

@@ -13,4 +13,7 @@ public sealed record WriteOptions(
 
     /// <summary>Receives the request's number when the log has answered it.</summary>
     public Action<long>? Answered { get; init; }
+
+    /// <summary>See <see cref="CommandEnvelope.RequestDigest"/>.</summary>
+    public long? RequestDigest { get; init; }
 }

@@ -206,8 +206,8 @@ public static class ErrorCodes
     public const string IdempotencyKeyReused = "idempotency_key_reused";
 
     /// <summary>
-    /// An earlier request had this <c>Idempotency-Key</c>, but its result is evicted or unknown. It was not applied
-    /// again.
+    /// An earlier request had this <c>Idempotency-Key</c> or <c>X-Sequence</c>, but its result is evicted, unknown or
+    /// cannot be shown again. It was not applied again.
     /// </summary>
     public const string ResultUnavailable = "result_unavailable";
 

@@ -114,5 +114,8 @@ public readonly record struct LogRules
     /// <summary>Replaced uploads are not remembered, because each part names its upload.</summary>
     public bool NamesUploads => _format >= 12;
 
+    /// <summary>A command can carry a digest of its request, which identifies a retry with another command.</summary>
+    public bool RecognizesRequests => _format >= 12;
+
     public static LogRules Of(int format) => new(format);
 }

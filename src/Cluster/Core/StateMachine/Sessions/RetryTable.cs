@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Markers;
@@ -7,7 +6,7 @@ namespace Quorate.Core.StateMachine.Sessions;
 
 /// <summary>The first answer to a write that carried an idempotency key.</summary>
 /// <param name="At">The time from which its retention counts. It is later than the write if the request may wait.</param>
-/// <param name="Fingerprint">Of the command, so that a key reused for something else is noticed.</param>
+/// <param name="Fingerprint">See <see cref="RetryFingerprint"/>.</param>
 public sealed record KeyedReply(string Key, long Index, LeaseTime At, ReadOnlyMemory<byte> Fingerprint, CommandResult Result)
 {
     /// <summary>What it counts for in <see cref="RetryTable.MaxBytes"/>: the length of the answer, and a share for everything around it.</summary>
@@ -105,9 +104,8 @@ public sealed class RetryTable : StateTable
         marker = null;
         if (_replies.TryGet(key, out var reply))
         {
-            return reply.Fingerprint.Span.SequenceEqual(fingerprint.Span)
-                ? reply.Result
-                : new CommandResult.IdempotencyKeyReused();
+            return RetryFingerprint.ResultOf(fingerprint, reply.Fingerprint, reply.Result)
+                ?? new CommandResult.IdempotencyKeyReused();
         }
 
         if (_evicted.Count == 0)
@@ -121,7 +119,12 @@ public sealed class RetryTable : StateTable
             return null;
         }
 
-        return known == marker ? new CommandResult.ResultUnavailable() : new CommandResult.IdempotencyKeyReused();
+        if (RetryFingerprint.MatchesShortened(fingerprint, known.Fingerprint))
+        {
+            return new CommandResult.ResultUnavailable();
+        }
+
+        return new CommandResult.IdempotencyKeyReused();
     }
 
     /// <summary>The result of a write with a new key while the table is full; null if there is room.</summary>
@@ -204,7 +207,7 @@ public sealed class RetryTable : StateTable
     }
 
     private static Marker MarkerOf(string key, ReadOnlyMemory<byte> fingerprint) =>
-        Marker.Of(key, BinaryPrimitives.ReadUInt32LittleEndian(fingerprint.Span));
+        Marker.Of(key, RetryFingerprint.Shorten(fingerprint));
 
     private KeyedReply Oldest()
     {

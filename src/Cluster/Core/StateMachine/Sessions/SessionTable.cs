@@ -144,8 +144,10 @@ public sealed class SessionTable : StateTable
     internal CommandResult? Repeated(SessionSequence number, ReadOnlyMemory<byte> fingerprint) => Reply(number) switch
     {
         null => null,
-        { Write: var first } reply when first is null || first.Fingerprint.Span.SequenceEqual(fingerprint.Span) => reply.Result,
-        _ => new CommandResult.SequenceReused(),
+        { Write: { } first } reply =>
+            RetryFingerprint.ResultOf(fingerprint, first.Fingerprint, reply.Result)
+            ?? new CommandResult.SequenceReused(),
+        var reply => reply.Result,
     };
 
     /// <summary>Whether a numbered write must not be applied, and what it is answered instead.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Http.Features;
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Api.Input;
 
 namespace Quorate.Gateway.Api;
@@ -38,6 +39,7 @@ internal sealed class OmittedSettings(OmittedSettings.Reader read, RequestDelega
 
     public async Task InvokeAsync(HttpContext context)
     {
+        await RequestDigest.NoteAsync(context);
         var given = await ReadBodyAsync(context);
         var services = context.RequestServices;
         var cluster = Cluster?.Invoke(services) ?? services.GetRequiredService<ClusterClient>();
@@ -57,9 +59,31 @@ internal sealed class OmittedSettings(OmittedSettings.Reader read, RequestDelega
             {
                 context.Response.Headers.Warning = warnings;
             }
+            catch (InvalidArgumentException) when (RequestDigest.Of(context) is not null)
+            {
+                await RejectRetryAsync(cluster, context);
+                throw;
+            }
         }
 
         throw new RefusedRequestException(ApiProblems.Overload("Other requests keep changing this definition."));
+    }
+
+    /// <summary>
+    /// A request that was applied can be invalid with the present settings. Its retry must not report a failure.
+    /// </summary>
+    private static async Task RejectRetryAsync(ClusterClient cluster, HttpContext context)
+    {
+        var options = (await WriteHeaders.ReadAsync(context)).Options;
+        var anyCommand = new GatewayMemo(default, default);
+        var lookup = new CommandEnvelope(default, anyCommand, options.Session, options.IdempotencyKey)
+        {
+            RequestDigest = options.RequestDigest,
+        };
+        if (cluster.Peek(state => state.Remembered(lookup)) is CommandResult.ResultUnavailable)
+        {
+            throw new RefusedRequestException(ApiProblems.ResultNotRetained());
+        }
     }
 
     private static async Task<JsonProperty[]> ReadBodyAsync(HttpContext context)

@@ -74,7 +74,11 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
 
         return session is null && key is null && reason is null && fence is null && audit is null && receipt is null
             ? None
-            : new WriteHeaders(new WriteOptions(session, key, reason, fence, audit) { Answered = receipt });
+            : new WriteHeaders(new WriteOptions(session, key, reason, fence, audit)
+            {
+                Answered = receipt,
+                RequestDigest = RequestDigest.Of(context),
+            });
     }
 
     /// <summary>Who asks; null where nobody signs in.</summary>

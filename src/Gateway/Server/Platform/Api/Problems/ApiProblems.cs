@@ -62,8 +62,8 @@ internal static class ApiProblems
 
     public static ProblemResult ResultNotRetained() => new(
         ResultUnavailable,
-        $"A request with this {Headers.IdempotencyKey} was already processed, but its result is not retained. "
-            + "It was not applied again. Read the object to learn its state.")
+        $"A request with this {Headers.IdempotencyKey} or {Headers.Sequence} was already processed, but its result "
+            + "cannot be shown again. It was not applied again. Read the object to learn its state.")
     {
         Field = Headers.IdempotencyKey,
     };

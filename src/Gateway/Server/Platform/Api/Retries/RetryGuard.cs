@@ -29,6 +29,7 @@ internal static class RetryGuard
 
         if (stored is null && Declares(write, Headers.Sequence))
         {
+            write.RequestDelegate = RequestDigest.Before(write.RequestDelegate!);
             return;
         }
 

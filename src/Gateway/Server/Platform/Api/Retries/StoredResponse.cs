@@ -1,6 +1,4 @@
-using System.Buffers;
 using Microsoft.AspNetCore.Http.Features;
-using Quorate.Core.Codec;
 
 namespace Quorate.Gateway.Api;
 
@@ -22,7 +20,8 @@ internal sealed record StoredResponse(bool IsInGateway, int MaxBodyBytes)
     public async Task RunAsync(HttpContext context, RequestDelegate handler)
     {
         var request = context.Request;
-        object?[] identity = [request.Method, request.Path + request.QueryString, await CanonicalBodyAsync(context)];
+        var canonical = await RequestDigest.CanonicalBodyAsync(context);
+        object?[] identity = [request.Method, request.Path + request.QueryString, canonical];
         byte[]? own = null;
         Response response;
         if (IsInGateway)
@@ -56,18 +55,6 @@ internal sealed record StoredResponse(bool IsInGateway, int MaxBodyBytes)
     }
 
     private static bool IsSuccess(Response response) => response.Status < StatusCodes.Status400BadRequest;
-
-    /// <summary>Reads the body, and leaves a copy for the handler.</summary>
-    private static async Task<byte[]> CanonicalBodyAsync(HttpContext context)
-    {
-        var reader = context.Request.BodyReader;
-        var body = await JsonBody.ReadAllAsync(reader, context.RequestAborted);
-        var bytes = body.ToArray();
-        reader.AdvanceTo(body.End);
-        context.Request.Body = new MemoryStream(bytes, writable: false);
-        context.Features.Set<IRequestBodyPipeFeature>(new RequestBodyPipeFeature(context));
-        return JsonValues.Canonical(bytes);
-    }
 
     /// <summary>Holds the body back, so that the outcome is stored before the caller sees it.</summary>
     private static async Task<byte[]> CaptureAsync(HttpContext context, RequestDelegate handler)
