@@ -41,7 +41,7 @@ public sealed class RestoreTests : IAsyncLifetime
         var kept = await PublishAsync();
         await BackUpAsync();
         await PutAsync("new");
-        var undone = await PublishAsync();
+        await PublishAsync();
         var seen = (await ReadAsync(_cluster, null, 1)).ToDictionary(topic => topic.Key, topic => topic.Single().Version);
 
         await RestoreAsync();
