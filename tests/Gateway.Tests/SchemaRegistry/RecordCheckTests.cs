@@ -77,7 +77,9 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
             "'value' has no schema id", (await FindingsAsync(SystemActions.Publish, _topic, new(Value: "8")))[0]);
         Assert.StartsWith(
             "The key at 0:1 has no schema id", (await FindingsAsync(SystemActions.Replay, source, filtered))[0]);
-        Assert.EndsWith("to 2 more.", (await FindingsAsync(SystemActions.Replay, source, new(To: _topic)))[1]);
+
+        // The raw write of the filtered replay has copied one of the three records.
+        Assert.EndsWith("to 1 more.", (await FindingsAsync(SystemActions.Replay, source, new(To: _topic)))[1]);
         Assert.StartsWith("'records[0].key' has no", await RejectedAsync(Encoded("1") with { Key = Json("'k'") }));
         await ProduceAsync(strict: true, new NewRecord(Json("null")));
     }

@@ -4,6 +4,8 @@ using Quorate.Client;
 using Quorate.Engines.Connections;
 using Quorate.Engines.Logs;
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Api.Problems;
+using Quorate.Gateway.Systems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -207,36 +209,62 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task Replay_WithoutAQuorum_CopiesOnce_AndStoresItsProgressAfterwards()
+    public async Task Replay_WithoutAQuorum_CopiesNothing()
     {
-        var (orders, _) = (_kafka.Create("orders"), _kafka.Create("dead"));
-        await _kafka.ProduceAsync("dead", ("a", "1"), ("b", "2"));
+        var orders = _kafka.Create("orders");
+        _kafka.Create("dead");
+        await _kafka.ProduceAsync("dead", ("a", "1"));
         _kafka.Grant(DocumentedPermissions.Systems, Monitor, SystemActions.Replay);
-        var time = new GatewayTime();
-        await using var cluster = await ClusterFixture.StartAsync(time.Register, $"--Systems:k=kafka://{_kafka.Address}?allow=replay");
+        await using var cluster = await ClusterFixture.StartAsync($"--Systems:k=kafka://{_kafka.Address}?allow=replay");
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
-        await ReplayOneAsync();
+        var preview = await client.PreviewSystemActionAsync("k", SystemActions.Replay, "dead", ToOrders);
         cluster.UseProductionTimeout();
-        var stopped = cluster.Followers.Take(1).Append(cluster.Leader).ToList();
-        stopped.ForEach(node => node.Stop());
+        cluster.Followers.Take(1).Append(cluster.Leader).ToList().ForEach(node => node.Stop());
 
-        _kafka.Commits.Clear();
-        await ReplayOneAsync();
-        _kafka.Commits.Clear();
-        await RefusedAsync(ErrorCodes.ActionRefused, ReplayOneAsync());
+        var request = ToOrders with { Preview = preview.Id };
+        await RefusedAsync(
+            ErrorCodes.NoQuorum, client.ActOnSystemAsync("k", SystemActions.Replay, "dead", request, "a test"));
+
+        Assert.Equal(0, orders.Partitions[0].End);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("a")]
+    [Trait("Category", "Slow")]
+    public async Task Replay_ThatTwoGatewaysHavePlanned_CopiesOnce(string? key)
+    {
+        var orders = _kafka.Create("orders");
+        _kafka.Create("dead");
+        await _kafka.ProduceAsync("dead", ("a", "1"), ("a", "2"));
+        await using var system = await AddAsync(_kafka, Monitor, View, SystemActions.Replay);
+        await Fronted.ReadByAsync(gateways, gateways.Strict, system.Name);
+        var request = ToOrders;
+        if (key is not null)
+        {
+            request = request with { Filter = new Dictionary<string, string> { ["key"] = key } };
+        }
+
+        Plan[] plans = [await PlanAsync(gateways.Plain), await PlanAsync(gateways.Strict)];
+        var errors = await Task.WhenAll(plans.Select(plan => Record.ExceptionAsync(plan.Apply)));
+
+        Assert.IsType<RefusedRequestException>(Assert.Single(errors, error => error is not null));
+        await Assert.ThrowsAsync<RefusedRequestException>(plans[Array.FindIndex(errors, e => e is not null)].Apply);
         Assert.Equal(2, orders.Partitions[0].End);
 
-        cluster.UseLongTimeout();
-        stopped.ForEach(node => node.Start());
-        await time.UntilAsync(async () =>
-            await new ReplayCheckpoints(cluster.Cluster, "k", TimeProvider.System).ReadAsync("dead") is [{ Offset: 1 }]);
+        // The progress does not apply to a new topic of the same name.
+        _kafka.Commits.Clear();
+        _kafka.Create("dead");
+        await _kafka.ProduceAsync("dead", ("a", "3"), ("a", "4"));
+        await system.ActAsync(SystemActions.Replay, "dead", request);
+        Assert.Equal(4, orders.Partitions[0].End);
 
-        async Task ReplayOneAsync()
+        Task<Plan> PlanAsync(ClusterFixture gateway)
         {
-            var request = ToOrders with { Count = 1 };
-            var preview = await client.PreviewSystemActionAsync("k", SystemActions.Replay, "dead", request);
-            await client.ActOnSystemAsync("k", SystemActions.Replay, "dead", request with { Preview = preview.Id }, "a test");
+            var systems = gateway.Service<SystemSet>();
+            return systems.Require(system.Name).Attached.Get<ISystemActions>().PlanAsync(
+                ActionInfo.Of(SystemActions.Replay), "dead", request, systems.CheckpointsOf(system.Name), null!);
         }
     }
 

@@ -244,16 +244,41 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
         Assert.Equal(3, (await _system.LookAsync("messages", _target, text: "müller")).Items.Count);
 
         var line = $"system act {_system.Name} replay {_topic} --to {_target} --count 4 --yes --reason r";
-        Assert.Contains("Up to 6 remain", (await gateways.Plain.QuorateAsync(line, gateways.Plain.Token)).Succeeded());
-        await _system.RowAsync<SystemQueue>(_topic, row => row.Unreplayed == 6);
+        Assert.Contains("Up to 3 remain", (await gateways.Plain.QuorateAsync(line, gateways.Plain.Token)).Succeeded());
+        await _system.RowAsync<SystemQueue>(_topic, row => row.Unreplayed == 3);
 
         await ActAsync(ResetOffsets, new(_topic, "1"), "quorate-replay");
-        await _system.RowAsync<SystemQueue>(_topic, row => row.Unreplayed == 9);
+        await _system.RowAsync<SystemQueue>(_topic, row => row.Unreplayed == 6);
         Assert.Null((await ActAsync(Replay, new(To: _target))).Remaining);
 
         await _kafka.TransactAsync(_topic, 1, commits: false);
         await _system.RowAsync<SystemQueue>(_topic, row => row is { Unreplayed: 0, Depth: 12 });
         await _system.RowAsync<SystemQueue>(_target, row => row.Unreplayed is null);
+    }
+
+    [Fact]
+    public async Task FilteredReplay_CopiesEachMessageOnce_UntilAResetToTheStart()
+    {
+        var filtered = new SystemActionRequest(To: _target, Count: 2)
+        {
+            Filter = new Dictionary<string, string> { ["text"] = "Müller" },
+        };
+        await _kafka.ProduceAsync(_topic, 2);
+
+        Assert.Equal(["0:6", "0:7"], await ReplayAsync(filtered));
+        Assert.Equal(["0:8", "0:9"], await ReplayAsync(filtered));
+        await FailsAsync(ErrorCodes.ActionRefused, Replay, filtered);
+        await _system.RowAsync<SystemQueue>(_topic, row => row.Unreplayed == 8);
+        Assert.Equal(["0:0–5", "0:10–10"], await ReplayAsync(new(To: _target, Count: 7)));
+        Assert.Equal(11, (await _system.LookAsync("messages", _target)).Items.Count);
+
+        await ActAsync(ResetOffsets, new(_topic, "0"), "quorate-replay");
+        Assert.Equal(["0:6", "0:7"], await ReplayAsync(filtered));
+        await ActAsync(ResetOffsets, new(_topic, "earliest"), "quorate-replay");
+        Assert.Equal(["0:0–11"], await ReplayAsync(new(To: _target)));
+
+        async Task<IEnumerable<string>> ReplayAsync(SystemActionRequest request) =>
+            (await ActAsync(Replay, request)).Changes.Select(change => change.Subject);
     }
 
     [Fact]

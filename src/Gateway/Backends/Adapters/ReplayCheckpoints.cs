@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Serialization;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Adapters;
@@ -7,11 +8,20 @@ namespace Quorate.Gateway.Adapters;
 /// <param name="Hash">The hash of that message. It differs if the topic was deleted and created again.</param>
 /// <param name="IsCommitted">Whether Kafka also accepted the offset commit.</param>
 /// <param name="SavedAt">Unix milliseconds. Of two checkpoints of a partition, the later one wins.</param>
-internal sealed record ReplayCheckpoint(int Partition, long Offset, string Hash, bool IsCommitted, long SavedAt = 0);
+internal sealed record ReplayCheckpoint(int Partition, long Offset, string Hash, bool IsCommitted, long SavedAt = 0)
+{
+    /// <summary>Only under <see cref="ReplayCheckpoints.MatchesOf"/>, where the message is the last of these.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ReplayedRanges? Ranges { get; init; }
+
+    /// <summary>The topic's id, which validates <see cref="Ranges"/> if compaction has removed the message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LogId { get; init; }
+}
 
 /// <summary>
-/// Stores the progress of replays in the replicated state, because Kafka expires the offsets of a group that has no members. Without a quorum, the
-/// progress stays in memory until <see cref="FlushAsync"/> can store it.
+/// Stores the progress of replays in the replicated state, because Kafka expires the offsets of a group that has no members. If the quorum is lost
+/// during a replay, the progress stays in memory until <see cref="FlushAsync"/> can store it.
 /// </summary>
 internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, TimeProvider time)
 {
@@ -21,23 +31,59 @@ internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, Ti
     private static readonly SharedRecords<ReplayCheckpoint[]> Records = new(RecordBudget.ReplayCheckpoints);
 
     private readonly ConcurrentDictionary<string, ReplayCheckpoint[]> _unsaved = new();
+    private readonly string _owner = $"{Guid.NewGuid():N}";
 
     public bool IsSaved => _unsaved.IsEmpty;
 
-    /// <exception cref="NoQuorumException">The cluster has had no quorum since this gateway started, so earlier progress is unknown.</exception>
+    /// <summary>The name under which a topic's filtered replays store their progress. No topic has a slash.</summary>
+    public static string MatchesOf(string topic) => $"{topic}/matches";
+
+    /// <exception cref="NoQuorumException">The progress of other gateways is unknown.</exception>
     public async Task<ReplayCheckpoint[]> ReadAsync(string topic)
     {
+        // Another gateway may have replayed a moment ago.
+        await cluster.ReadAsync(state => state.AppliedIndex, CancellationToken.None);
+        return Known(topic);
+    }
+
+    /// <summary>Runs a replay while no other gateway replays the topic.</summary>
+    public async Task RunLockedAsync(string topic, Func<ReplayLock, Task> replay)
+    {
+        var held = await ReplayLock.AcquireAsync(cluster, system, topic, _owner);
         try
         {
-            // Another gateway may have replayed a moment ago.
-            await cluster.ReadAsync(state => state.AppliedIndex, CancellationToken.None);
+            await replay(held);
         }
-        catch (NoQuorumException) when (cluster.AppliedIndex.Value > 0)
+        finally
         {
-            // The offsets in Kafka cover what the mirror has missed.
+            // Other gateways cannot see unsaved progress. The lock keeps them away while it is being stored.
+            if (!_unsaved.ContainsKey(topic) && !_unsaved.ContainsKey(MatchesOf(topic)))
+            {
+                await held.ReleaseAsync();
+            }
         }
+    }
 
-        return Known(topic);
+    /// <exception cref="RefusedRequestException">The cluster could not store these checkpoints.</exception>
+    public async Task RequireRoomAsync(string topic, IEnumerable<ReplayCheckpoint> checkpoints)
+    {
+        var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var all = checkpoints.Select(each => each with { SavedAt = now }).UnionBy(Known(topic), each => each.Partition);
+        if (!await RecordBudget.TryMakeRoomAsync(cluster, Records.Put($"{system}/{topic}", [.. all]), default))
+        {
+            throw Plan.Refuse("The cluster has no space for the progress of this replay. Nothing was copied.");
+        }
+    }
+
+    /// <summary>Drops the ranges of filtered replays before the given offset of each partition.</summary>
+    public Task DropMatchesAsync(string topic, Func<int, long> before)
+    {
+        var changed =
+            from each in Known(MatchesOf(topic))
+            let position = before(each.Partition)
+            where each.Ranges?.CountIn(0, position) > 0
+            select each with { Ranges = each.Ranges!.From(position) };
+        return SaveAsync(MatchesOf(topic), [.. changed]);
     }
 
     /// <summary>What this gateway knows, without asking the cluster.</summary>

@@ -76,11 +76,33 @@ internal sealed class KafkaActions(
     {
         SystemActions.Replay => replay.PlanAsync(target, request, checkpoints),
         SystemActions.Publish => PlanPublishAsync(target, request),
-        SystemActions.ResetOffsets => offsets.PlanResetAsync(target, request, history),
+        SystemActions.ResetOffsets => PlanResetAsync(target, request, checkpoints, history),
         SystemActions.DeleteOffsets => offsets.PlanDeleteAsync(target, request.Topic!, history),
         SystemActions.DeleteGroup => offsets.PlanDeleteGroupAsync(target, history),
         _ => administration.PlanAsync(action.Name, target, request, guard),
     };
+
+    /// <summary>Restarting the replays of a topic also repeats the messages that a filtered replay has copied.</summary>
+    private async Task<Plan> PlanResetAsync(
+        string group, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history)
+    {
+        var plan = await offsets.PlanResetAsync(group, request, history);
+        if (group != ReplayCheckpoints.Group || request.To != ResetTargets.Earliest)
+        {
+            return plan;
+        }
+
+        const string Note = "The next replay also repeats the messages that a replay with a filter has copied.";
+        return plan with { Apply = ApplyAsync, Consequences = [.. plan.Consequences, Note] };
+
+        async Task ApplyAsync()
+        {
+            await plan.Apply();
+            await checkpoints.DropMatchesAsync(request.Topic!, EndOf);
+        }
+
+        long EndOf(int partition) => request.Partition is null || request.Partition == partition ? long.MaxValue : 0;
+    }
 
     private async Task<Plan> PlanPublishAsync(string topic, SystemActionRequest request)
     {

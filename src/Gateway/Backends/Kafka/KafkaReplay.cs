@@ -8,8 +8,8 @@ using Quorate.Gateway.SchemaRegistry;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>
-/// A replay copies one message at a time, so it preserves their order and knows exactly where it failed. It then saves its progress twice: as offsets of
-/// a consumer group, which Kafka's tools can show and reset, and as checkpoints, which do not expire.
+/// A replay copies one message at a time, so it preserves their order and knows exactly where it failed. It then saves
+/// its <see cref="ReplayProgress"/>.
 /// </summary>
 internal sealed class KafkaReplay(
     KafkaClient kafka, Budget budget, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog log,
@@ -27,37 +27,40 @@ internal sealed class KafkaReplay(
             request.Partition is null || source.Ranges.Keys.All(each => each.Partition.Value == request.Partition),
             "partition", "does not apply to the action replay, which reads all partitions");
         List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
-        var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic), skipped), new List<Slice>());
+        var progress = await ReplayProgress.ReadAsync(topic, checkpoints, groups, [.. source.Ranges.Keys]);
+        var starts = await ResumeOffsetsAsync(source.Ranges, progress, skipped);
+        await VerifyMatchesAsync(topic, source.Ranges, progress);
         await checks.RequireCommitAsync(Group, topic);
         var check = new RecordCheck(lookups, to, request.Strict != false);
+        var unreplayed = starts.Select(each => new Slice(each.Key, each.Value, source.Ranges[each.Key].Stable)).ToList();
         if (RecordFilter.Of(request.Filter) is { } filter)
         {
-            var unreplayed = starts.Select(each => new Slice(each.Key, each.Value, source.Ranges[each.Key].Stable))
-                .ToList();
-            var matches = await PlanMatchesAsync(topic, request, unreplayed, filter, AdmitAsync);
+            var matches = await PlanMatchesAsync(topic, request, unreplayed, progress, filter, AdmitAsync);
             var filtered = check.AddTo(matches with { Skipped = [.. skipped, .. filter.Gaps] });
             return WithTotal(filtered, matches.Changes.Count, to);
         }
 
         var limit = count;
         var remaining = 0L;
-        foreach (var (partition, from) in starts)
+        List<Slice> slices = [];
+        foreach (var slice in unreplayed)
         {
-            Slice? taken = null;
-            await foreach (var records in BatchesAsync([new(partition, from, source.Ranges[partition].Stable)], count))
+            var next = slice.From;
+            await foreach (var records in BatchesAsync([slice], count, progress))
             {
                 foreach (var record in records)
                 {
                     await AdmitAsync(record);
+                    Extend(slices, record, progress);
                 }
 
-                (taken, count) = (new(partition, taken?.From ?? records[0].Offset, records[^1].Offset + 1), count - records.Count);
+                next = records[^1].Offset + 1;
+                count -= records.Count;
             }
 
-            slices.AddRange(taken is null ? [] : [taken]);
             if (count == 0)
             {
-                remaining += Math.Max(source.Ranges[partition].Stable - (taken?.End ?? from), 0);
+                remaining += progress.CountUnreplayed(slice with { From = next });
             }
         }
 
@@ -69,7 +72,7 @@ internal sealed class KafkaReplay(
         }
 
         var changes = slices.ConvertAll(each => new SystemChange($"{each.Partition.Partition.Value}:{each.From}–{each.End - 1}", topic, to));
-        var plan = new Plan(changes, ApplyAsync) { Skipped = skipped };
+        var plan = new Plan(changes, () => progress.RunAsync(ApplyAsync)) { Skipped = skipped };
         plan = WithTotal(check.AddTo(plan), limit - count, to);
         return plan.Leaving(remaining, $"messages in '{topic}'", isAtMost: true);
 
@@ -79,11 +82,12 @@ internal sealed class KafkaReplay(
             return check.AddStoredAsync(KafkaInspector.RawOf(record));
         }
 
-        async Task ApplyAsync()
+        async Task ApplyAsync(ReplayLock held)
         {
-            await foreach (var records in BatchesAsync(slices, Plan.MaxCount))
+            var spans = slices.GroupBy(each => each.Partition, (_, all) => all.First() with { End = all.Last().End });
+            await foreach (var records in BatchesAsync([.. spans], Plan.MaxCount, progress))
             {
-                await CopyAsync(topic, to, records, checkpoints);
+                await CopyAsync(to, records, held, progress.SavePositionsAsync);
             }
         }
     }
@@ -98,36 +102,52 @@ internal sealed class KafkaReplay(
         return plan with { Consequences = [$"The replay copies {many} to '{to}'.", .. plan.Consequences] };
     }
 
-    /// <summary>
-    /// The progress is one offset in each partition. It stays, because it must not pass the other messages.
-    /// </summary>
+    /// <summary>Adds a record to the last slice, unless a filtered replay has copied messages between them.</summary>
+    private static void Extend(List<Slice> slices, KafkaRecord record, ReplayProgress progress)
+    {
+        if (slices is [.., var last] && last.Partition == record.Partition
+            && progress.RangesOf(last.Partition).CountIn(last.End, record.Offset) == 0)
+        {
+            slices[^1] = last with { End = record.Offset + 1 };
+        }
+        else
+        {
+            slices.Add(new(record.Partition, record.Offset, record.Offset + 1));
+        }
+    }
+
     private async Task<Plan> PlanMatchesAsync(
-        string topic, SystemActionRequest request, List<Slice> slices, RecordFilter filter,
+        string topic, SystemActionRequest request, List<Slice> slices, ReplayProgress progress, RecordFilter filter,
         Func<KafkaRecord, Task> admit)
     {
         var count = request.Count ?? Plan.DefaultCount;
-        List<(TopicPartition Partition, long Offset)> matches = [];
+        var logId = (await log.DescribeAsync(topic))?.LogId;
+        OrderedDictionary<(TopicPartition Partition, long Offset), ReplayMatch> matches = [];
         var scanned = 0;
         var bytes = 0L;
         var remaining = 0L;
         foreach (var slice in slices)
         {
             var next = slice.From;
-            await foreach (var records in BatchesAsync([slice], IsFull() ? 0 : Inspection.MaxScanned - scanned))
+            await foreach (var records in BatchesAsync([slice], IsFull() ? 0 : Inspection.MaxScanned - scanned, progress))
             {
                 var decode = await decoder.PrepareAsync(topic, records.Select(KafkaInspector.RawOf));
                 foreach (var record in records.TakeWhile(_ => !IsFull()))
                 {
                     scanned++;
-                    next = record.Offset + 1;
                     var raw = KafkaInspector.RawOf(record);
                     var decoded = decode(raw);
                     bytes += (raw.Key?.Length ?? 0) + (raw.Value?.Length ?? 0) + decoded.Bytes;
                     if (filter.Matches(raw, decoded))
                     {
                         await admit(record);
-                        matches.Add((record.Partition, record.Offset));
+                        var checkpoint = new ReplayCheckpoint(
+                            record.Partition.Partition, record.Offset, HashOf(record), IsCommitted: false);
+                        matches[(record.Partition, record.Offset)] =
+                            new(record.Partition, slice.From, next, checkpoint with { LogId = logId });
                     }
+
+                    next = record.Offset + 1;
                 }
 
                 if (IsFull())
@@ -136,30 +156,61 @@ internal sealed class KafkaReplay(
                 }
             }
 
-            remaining += IsFull() ? Math.Max(slice.End - next, 0) : 0;
+            remaining += IsFull() ? progress.CountUnreplayed(slice with { From = next }) : 0;
         }
 
-        if (matches is [])
+        if (matches.Count == 0)
         {
             throw Plan.NoMatch(scanned, remaining + filter.Undecoded);
         }
 
-        var changes = matches.ConvertAll(
-            each => new SystemChange($"{each.Partition.Partition.Value}:{each.Offset}", topic, request.To));
-        var note = "A replay with a filter saves no progress, so a later replay copies these messages again.";
-        var plan = new Plan(changes, ApplyAsync) { Consequences = [note] };
+        var changes = matches.Keys
+            .Select(each => new SystemChange($"{each.Partition.Partition.Value}:{each.Offset}", topic, request.To));
+        var plan = new Plan([.. changes], () => progress.RunAsync(ApplyAsync));
         return plan.Leaving(remaining, "messages to search", isAtMost: true);
 
         bool IsFull() => matches.Count == count || scanned == Inspection.MaxScanned || bytes >= Plan.MaxSearchedBytes;
 
-        async Task ApplyAsync()
+        async Task ApplyAsync(ReplayLock held)
         {
-            var spans = matches.GroupBy(
+            await progress.RequireRoomAsync(matches.Values);
+            var spans = matches.Keys.GroupBy(
                 each => each.Partition, (key, all) => new Slice(key, all.First().Offset, all.Last().Offset + 1));
-            await foreach (var records in BatchesAsync([.. spans], Inspection.MaxScanned))
+            await foreach (var records in BatchesAsync([.. spans], Inspection.MaxScanned, progress))
             {
-                await CopyAsync(
-                    topic, request.To!, records.FindAll(each => matches.Contains((each.Partition, each.Offset))), null);
+                var selected = records.FindAll(each => matches.ContainsKey((each.Partition, each.Offset)));
+                await CopyAsync(request.To!, selected, held, SaveAsync);
+            }
+        }
+
+        Task SaveAsync(List<KafkaRecord> copied) =>
+            progress.SaveMatchesAsync(copied.Select(each => matches[(each.Partition, each.Offset)]));
+    }
+
+    /// <summary>Ranges outlast their topic, so they count only while the log has their last message.</summary>
+    private async Task VerifyMatchesAsync(
+        string topic, Dictionary<TopicPartition, OffsetRange> ranges, ReplayProgress progress)
+    {
+        var stored = progress.Matches.Where(each => each.Ranges?.Bounds is [_, ..])
+            .ToDictionary(each => new TopicPartition(topic, each.Partition));
+        var slices = stored
+            .Where(each => ranges.TryGetValue(each.Key, out var range)
+                && each.Value.Offset >= range.Low && each.Value.Offset < range.Stable)
+            .Select(each => new Slice(each.Key, each.Value.Offset, each.Value.Offset + 1)).ToList();
+        var records = await BatchesAsync(slices, slices.Count).SelectMany(batch => batch).ToListAsync();
+        foreach (var checkpoint in progress.Matches.ToList())
+        {
+            var record = records.Find(each => each.Partition.Partition.Value == checkpoint.Partition);
+            var isValid = record is not null && HashOf(record) == checkpoint.Hash;
+            if (record is null && slices.Exists(each => each.Partition.Partition.Value == checkpoint.Partition))
+            {
+                // Compaction can have removed the message.
+                isValid = checkpoint.LogId is not null && checkpoint.LogId == (await log.DescribeAsync(topic))?.LogId;
+            }
+
+            if (!isValid)
+            {
+                progress.Discard(checkpoint);
             }
         }
     }
@@ -167,13 +218,13 @@ internal sealed class KafkaReplay(
     /// <summary>The next offset to replay in each partition. A committed offset wins unless a later commit failed, so that operators can reset it.</summary>
     /// <param name="skipped">Receives the offsets that were deleted after the previous replay had stopped before them.</param>
     private async Task<Dictionary<TopicPartition, long>> ResumeOffsetsAsync(
-        Dictionary<TopicPartition, OffsetRange> ranges, ReplayCheckpoint[] checkpoints, List<SystemGap> skipped)
+        Dictionary<TopicPartition, OffsetRange> ranges, ReplayProgress progress, List<SystemGap> skipped)
     {
-        var commits = (await groups.CommitsAsync(Group, [.. ranges.Keys])).Where(commit => commit.Value <= ranges[commit.Key].High).ToDictionary();
+        var commits = progress.Commits.Where(commit => commit.Value <= ranges[commit.Key].High).ToDictionary();
         await RewindAsync(commits, skipped);
         var starts = ranges.ToDictionary(range => range.Key, range => Math.Max(range.Value.Low, commits.GetValueOrDefault(range.Key)));
         var uncommitted = (from partition in ranges.Keys
-                           join last in checkpoints on partition.Partition.Value equals last.Partition
+                           join last in progress.Positions on partition.Partition.Value equals last.Partition
                            where !(last.IsCommitted && commits.ContainsKey(partition))
                            select (partition, last)).ToDictionary();
         skipped.AddRange(
@@ -212,50 +263,60 @@ internal sealed class KafkaReplay(
     }
 
     /// <summary>Reads up to <paramref name="count"/> records in batches that are neither empty nor unbounded.</summary>
-    private async IAsyncEnumerable<List<KafkaRecord>> BatchesAsync(List<Slice> slices, int count)
+    /// <param name="progress">Omits the records that a replay with a filter has copied.</param>
+    private async IAsyncEnumerable<List<KafkaRecord>> BatchesAsync(
+        List<Slice> slices, int count, ReplayProgress? progress = null)
     {
+        slices = Unreplayed(slices);
         while (slices.Count > 0 && count > 0)
         {
-            var (records, rest, errors) = await topics.FetchAsync(new(slices, count, AheadKiB: 256));
+            // One fetch reads through short ranges, and the next begins after a long one.
+            var omitted = slices.Sum(each => RangesOf(each.Partition).CountIn(each.From, each.End));
+            var limit = count + (int)Math.Min(omitted, Plan.MaxCount);
+            var (records, rest, errors) = await topics.FetchAsync(new(slices, limit, AheadKiB: 256));
             if (errors.Count > 0 || (records is [] && rest.Count == slices.Count))
             {
                 throw new SystemFailure(Budget.GapOf("Fetch", errors.Values.FirstOrDefault()?.Reason ?? Budget.TimedOut));
             }
 
+            records = [.. records.Where(each => !RangesOf(each.Partition).Contains(each.Offset)).Take(count)];
             if (records.Count > 0)
             {
                 yield return records;
             }
 
-            (slices, count) = (rest, count - records.Count);
+            slices = Unreplayed(rest);
+            count -= records.Count;
         }
+
+        ReplayedRanges RangesOf(TopicPartition partition) => progress?.RangesOf(partition) ?? ReplayedRanges.None;
+
+        List<Slice> Unreplayed(List<Slice> all) => all
+            .ConvertAll(each => each with { From = RangesOf(each.Partition).Skip(each.From) })
+            .FindAll(each => each.From < each.End);
     }
 
-    /// <param name="checkpoints">Null to save no progress.</param>
-    private async Task CopyAsync(string topic, string to, List<KafkaRecord> records, ReplayCheckpoints? checkpoints)
+    /// <param name="save">Receives the records that were copied, also after a failure.</param>
+    private async Task CopyAsync(string to, List<KafkaRecord> records, ReplayLock held, Func<List<KafkaRecord>, Task> save)
     {
         var copied = 0;
         try
         {
             while (copied < records.Count)
             {
+                await held.RenewAsync();
                 await budget.AskAsync("Produce", CopySomeAsync, timeout: Budget.Patience + ProduceMessage.Timeout);
             }
         }
         catch (SystemFailure failure) when (copied < records.Count)
         {
             var at = records[copied].Position();
-            var next = checkpoints is null ? "" : ", and the next one resumes there";
-            throw new SystemFailure(
-                failure.Gap with { Why = $"{failure.Gap.Why.TrimEnd('.')}. The replay stopped at {at}{next}." });
+            var why = $"{failure.Gap.Why.TrimEnd('.')}. The replay stopped at {at}, and the next one resumes there.";
+            throw new SystemFailure(failure.Gap with { Why = why });
         }
         finally
         {
-            if (checkpoints is not null)
-            {
-                var last = records.Take(copied).GroupBy(record => record.Partition, (_, all) => all.Last());
-                await SaveProgressAsync(topic, [.. last], checkpoints);
-            }
+            await save(records[..copied]);
         }
 
         async Task<int> CopySomeAsync(CancellationToken cancel)
@@ -267,24 +328,6 @@ internal sealed class KafkaReplay(
             }
 
             return copied;
-        }
-    }
-
-    /// <param name="last">The last copied record of each partition.</param>
-    private async Task SaveProgressAsync(string topic, List<KafkaRecord> last, ReplayCheckpoints checkpoints)
-    {
-        var isCommitted = false;
-        try
-        {
-            var offsets = last.ToDictionary(each => each.Partition, each => each.Offset + 1);
-            var epochs = last.Where(each => each.Epoch >= 0)
-                .ToDictionary(each => each.Partition.Partition.Value, each => (long)each.Epoch);
-            await (last is [] ? Task.CompletedTask : groups.CommitAsync(Group, offsets, epochs));
-            isCommitted = true;
-        }
-        finally
-        {
-            await checkpoints.SaveAsync(topic, last.ConvertAll(each => new ReplayCheckpoint(each.Partition.Partition, each.Offset, HashOf(each), isCommitted)));
         }
     }
 }

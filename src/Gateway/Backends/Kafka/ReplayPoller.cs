@@ -19,6 +19,7 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
     private Dictionary<TopicPartition, long> _commits = [];
     private Dictionary<TopicPartition, long> _next = [];
     private Dictionary<TopicPartition, Verdict> _verdicts = [];
+    private Dictionary<TopicPartition, Verdict> _matches = [];
     private bool _hasCommits;
 
     /// <summary>Only a listed group is requested, so a principal without a permission on it causes no denial.</summary>
@@ -45,6 +46,7 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
         _replayed.Clear();
         _replayed.UnionWith(_commits.Keys.Select(partition => partition.Topic));
         Dictionary<TopicPartition, ReplayCheckpoint> ahead = [];
+        Dictionary<TopicPartition, ReplayCheckpoint> matches = [];
         foreach (var topic in names)
         {
             foreach (var checkpoint in reading.Checkpoints?.Known(topic) ?? [])
@@ -56,11 +58,23 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
                     ahead[partition] = checkpoint;
                 }
             }
+
+            foreach (var checkpoint in reading.Checkpoints?.Known(ReplayCheckpoints.MatchesOf(topic)) ?? [])
+            {
+                _replayed.Add(topic);
+                var partition = new TopicPartition(topic, checkpoint.Partition);
+                if (IsAhead(partition, checkpoint))
+                {
+                    matches[partition] = checkpoint;
+                }
+            }
         }
 
-        await VerifyAsync(ahead, reading.At);
+        _verdicts = await VerifyAsync(_verdicts, ahead, reading.At);
+        _matches = await VerifyAsync(_matches, matches, reading.At);
         _unknown.Clear();
         _unknown.UnionWith(ahead.Keys.Except(_verdicts.Keys).Select(partition => partition.Topic));
+        _unknown.UnionWith(matches.Keys.Except(_matches.Keys).Select(partition => partition.Topic));
         foreach (var (partition, verdict) in _verdicts.Where(each => each.Value.IsInLog))
         {
             _next[partition] = verdict.Checkpoint.Offset + 1;
@@ -89,7 +103,14 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
     {
         var range = logs.Ranges[partition];
         var next = Math.Max(_next.GetValueOrDefault(partition), range.Low);
-        return Math.Max(range.High - (logs.ProbeAt(partition, next)?.Offset ?? next), 0);
+        var first = logs.ProbeAt(partition, next)?.Offset ?? next;
+        var count = Math.Max(range.High - first, 0);
+        if (_matches.GetValueOrDefault(partition) is { IsInLog: true, Checkpoint.Ranges: { } copied })
+        {
+            count -= copied.CountIn(first, range.High);
+        }
+
+        return count;
     }
 
     /// <summary>A commit wins unless a later commit failed, or Kafka has expired it.</summary>
@@ -106,9 +127,10 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
     }
 
     /// <summary>A checkpoint outlasts its topic, so it counts only while the log has its record.</summary>
-    private async Task VerifyAsync(Dictionary<TopicPartition, ReplayCheckpoint> ahead, DateTimeOffset now)
+    private async Task<Dictionary<TopicPartition, Verdict>> VerifyAsync(
+        Dictionary<TopicPartition, Verdict> earlier, Dictionary<TopicPartition, ReplayCheckpoint> ahead, DateTimeOffset now)
     {
-        _verdicts = _verdicts.Where(each => ahead.GetValueOrDefault(each.Key) == each.Value.Checkpoint).ToDictionary();
+        var verdicts = earlier.Where(each => ahead.GetValueOrDefault(each.Key) == each.Value.Checkpoint).ToDictionary();
         var due = ahead.Keys.Where(each => !logs.IsDenied(each.Topic) && IsDue(each))
             .OrderBy(ReadAt).Take(CheckpointsPerReading)
             .Select(each => new Slice(each, ahead[each].Offset, ahead[each].Offset + 1)).ToList();
@@ -118,13 +140,15 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
             var checkpoint = ahead[slice.Partition];
             var record = found!.Records.Find(each => each.Partition == slice.Partition);
             var isInLog = record is not null && KafkaReplay.HashOf(record) == checkpoint.Hash;
-            _verdicts[slice.Partition] = new(checkpoint, isInLog, logs.Ranges[slice.Partition], now);
+            verdicts[slice.Partition] = new(checkpoint, isInLog, logs.Ranges[slice.Partition], now);
         }
 
-        bool IsDue(TopicPartition partition) => now - ReadAt(partition) >= VerdictMaxAge
-            || _verdicts[partition].Range != logs.Ranges[partition];
+        return verdicts;
 
-        DateTimeOffset ReadAt(TopicPartition partition) => _verdicts.GetValueOrDefault(partition)?.At ?? default;
+        bool IsDue(TopicPartition partition) => now - ReadAt(partition) >= VerdictMaxAge
+            || verdicts[partition].Range != logs.Ranges[partition];
+
+        DateTimeOffset ReadAt(TopicPartition partition) => verdicts.GetValueOrDefault(partition)?.At ?? default;
     }
 
     private sealed record Verdict(ReplayCheckpoint Checkpoint, bool IsInLog, OffsetRange Range, DateTimeOffset At);
