@@ -70,6 +70,21 @@ public class SystemKeyPagesTests : ConsoleContext
     }
 
     [Fact]
+    public void Key_ThatCannotBeCompared_IsPreviewedForDeletionOnlyWithoutItsVersion()
+    {
+        var preview = Routes.OfSystem("shop", "previews", SystemActions.DeleteKey, "k");
+        Gateway.Answer("POST", preview, new SystemPreview("p", []));
+        var page = OpenKey("redis", "hash", new SystemKeyElement("f", "v7", null), isPartial: true);
+
+        Press(page, "act-delete-key");
+        Eventually(page, () => Assert.Contains("cannot check", Find(page, "confirm-dialog").TextContent));
+        Find(page, "key-force").Change(true);
+
+        Eventually(page, () => Assert.Contains(
+            "\"version\":\"*\"", Assert.Single(Gateway.Requests, each => each.Asked == $"POST {preview}").Body));
+    }
+
+    [Fact]
     public void Key_OfEtcd_HasNoActions()
     {
         var page = OpenKey("etcd", "string", new SystemKeyElement(null, "7", new("value", "text", 5, false)));
@@ -188,9 +203,10 @@ public class SystemKeyPagesTests : ConsoleContext
         Feed.Snapshot(Topics.Systems, new Page<SystemView>([system with { Capabilities = listsKeys ? [SystemCapabilities.Keys] : null }], null));
     }
 
-    private IRenderedComponent<SystemKeysPage> OpenKey(string kind, string type, SystemKeyElement element)
+    private IRenderedComponent<SystemKeysPage> OpenKey(
+        string kind, string type, SystemKeyElement element, bool isPartial = false)
     {
-        Gateway.Answer("GET", $"{KeysRoute}:content?key=k&limit=50", new SystemKeyContent(new("k", type, 1, 64, null), "whole.never", false, [element], null));
+        Gateway.Answer("GET", $"{KeysRoute}:content?key=k&limit=50", new SystemKeyContent(new("k", type, 1, 64, null), "whole.never", isPartial, [element], null));
         Attach(kind);
         return Open<SystemKeysPage>($"{Keys}&key=k");
     }

@@ -63,11 +63,44 @@ public sealed class KeyActionTests(GuardedFixture gateways)
         await system.ActAsync(SystemActions.DeleteKey, "h", new() { Version = SystemKeyContent.AnyVersion }, () => redis.SayAsync("HSET h c 3"));
         Assert.Equal((-1, -2), ((long)await redis.ExecuteAsync("PTTL", "s"), (long)await redis.ExecuteAsync("PTTL", "h")));
 
-        await redis.SayAsync("SETRANGE s 2000000 x");
-        var partial = await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.DeleteKey, "s", new());
-        Assert.Contains("too large to compare", Assert.Single(partial.Consequences!));
-
         SystemActionRequest Field(int i) => new(Value: "mine") { Element = hash.Elements[i].Name, Version = hash.Elements[i].Version };
+    }
+
+    [RedisFact]
+    public async Task LargeKey_IsOverwrittenOnlyWithoutACondition_ButItsElementsCanBeEdited()
+    {
+        const string Fill = """
+            for i = 1, 1001 do redis.call('HSET', 'many', i, 'old') end
+            redis.call('SETRANGE', 'text', 2000000, 'x')
+            redis.call('HSET', 'field', 'f', string.rep('x', 2000000))
+            redis.call('SADD', 'member', string.rep('x', 2000000))
+            """;
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("EVAL", Fill, 0);
+        await using var system = await AddAsync(
+            redis, SystemActions.EditKey, SystemActions.ExpireKey, SystemActions.DeleteKey, SystemCapabilities.Keys);
+        var read = await gateways.Admin.GetSystemKeyContentAsync(system.Name, "many");
+        await redis.SayAsync("HSET many 500 new");
+
+        (string Action, string Key, SystemActionRequest Request)[] cases =
+        [
+            (SystemActions.DeleteKey, "many", new() { Version = read.Version }),
+            (SystemActions.ExpireKey, "many", new() { TtlMs = 1 }),
+            (SystemActions.DeleteKey, "member", new()),
+            (SystemActions.EditKey, "text", new(Value: "mine")),
+            (SystemActions.EditKey, "field", new(Value: "mine") { Element = "f" }),
+        ];
+        foreach (var (action, key, request) in cases)
+        {
+            var refusal = await system.PreviewFailsAsync(ErrorCodes.ActionRefused, action, key, request);
+            Assert.Contains("too large to compare", refusal);
+        }
+
+        await system.ActAsync(SystemActions.EditKey, "many", new(Value: "mine") { Element = "7" });
+        await system.ActAsync(SystemActions.ExpireKey, "many", new() { Remove = true });
+        await system.ActAsync(SystemActions.DeleteKey, "text", new() { Version = SystemKeyContent.AnyVersion });
+        Assert.Equal("mine", await redis.SayAsync("HGET many 7"));
+        Assert.Equal("0", await redis.SayAsync("EXISTS text"));
     }
 
     [RedisFact]

@@ -12,8 +12,6 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
 {
     private const int ShownBytes = 256;
     private const string Absent = "none";
-    private const string PartlyCompared =
-        "The key is too large to compare completely, or has a module's type. A concurrent change that keeps its length may go unnoticed.";
 
     public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) =>
         action is SystemActions.ClaimEntries or SystemActions.AckEntries
@@ -80,6 +78,16 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
 
         var isChecked = request.Version != SystemKeyContent.AnyVersion && !appends;
 
+        // A rename and the removal of an expiry lose no content, so they need a comparison only on request.
+        var keepsContent = action == SystemActions.RenameKey || (action == SystemActions.ExpireKey && request.TtlMs is null);
+        var needsComparison = isChecked && (request.Version is not null || !keepsContent);
+        if (needsComparison && state[4].IsNull)
+        {
+            throw Plan.Refuse(
+                $"'{name}' is too large to compare, or has a module's type, so the action could destroy a change that "
+                + $"was not read. To apply it regardless, send the version '{SystemKeyContent.AnyVersion}'.");
+        }
+
         // An index names another element after a push or a pop, so even a forced removal compares the previewed one.
         var forcedVersion = type == SystemKeyTypes.List && request.Remove == true ? elementVersion : "";
         string[] expected = isChecked ? [type, content, expiry, elementVersion] : [type, "", "", forcedVersion];
@@ -106,7 +114,7 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
         {
             // With the content in an append's preview, a repeated request cannot append twice.
             Seen = (string[])[.. appends ? [type, content] : expected, .. stream?.Groups ?? []],
-            Consequences = isChecked && state[4].IsNull ? [.. losses, PartlyCompared] : losses,
+            Consequences = losses,
         };
         return lossGuard.AddTo(plan);
 

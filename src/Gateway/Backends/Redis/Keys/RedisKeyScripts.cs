@@ -3,7 +3,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>
 /// The scripts that read and change one key. They cut large values on the server, and read a page and its version atomically.
 /// Redis has no revisions, so a version is a digest. It covers a string of up to 1 MiB, and a collection of up to 1,000 elements and 1 MiB.
-/// The scripts do not load a hash field of more than 1 MiB, so its version covers only its size.
+/// The scripts do not load a hash field of more than 1 MiB. An incomplete digest can show a change, but cannot exclude one.
 /// </summary>
 internal static class RedisKeyScripts
 {
@@ -165,7 +165,7 @@ internal static class RedisKeyScripts
                 local rows = length <= maxCompared and walk('0', length) or ordered and walk('0', 100) or {}
                 complete = #rows >= length
                 local isSampled = false
-                for _, row in ipairs(rows) do isSampled = isSampled or (row.size or #row[2]) > maxBytes end
+                for _, row in ipairs(rows) do isSampled = isSampled or math.max(#row[1], row.size or #row[2]) > maxBytes end
                 if ordered and not complete then step(rows, int(length - 1), 1) end
                 for i, row in ipairs((complete or ordered) and rows or {}) do parts[i] = hash(row[1]) .. hash(row[2], row.size) end
                 table.sort(parts)
