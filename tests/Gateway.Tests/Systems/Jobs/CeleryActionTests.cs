@@ -138,6 +138,22 @@ public sealed class CeleryActionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task ARetry_OnABrokerThatIsTooLargeToSearch_IsRefused()
+    {
+        const string Fill = """
+            for i = 1, 101000 do redis.call('LPUSH', 'mail', '{"headers":{"id":"' .. i .. '"}}') end
+            """;
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SADD _kombu.binding.mail mail::mail");
+        await StoreFailureAsync(redis, "a", Extended());
+        await using var celery = await AddAsync(gateways, redis);
+        await celery.RowAsync(Mail, jobs => jobs.Failed == 1);
+        await redis.ExecuteAsync("EVAL", Fill, 0);
+
+        Assert.Contains("too many tasks", await celery[Mail].RefusalAsync(RetryJobs, new() { Jobs = ["a"] }));
+    }
+
+    [RedisFact]
     public async Task AFailedTask_ThatHasSinceSucceeded_IsCompletedBeforeTheIndexIsPruned()
     {
         await using var redis = await RedisServer.StartAsync();

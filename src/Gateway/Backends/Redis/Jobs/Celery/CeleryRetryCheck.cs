@@ -5,6 +5,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>
 /// Finds the failed tasks that exist again, because the application has sent their ids once more. Celery has no index
 /// of ids, so this reads the broker in the order in which a task moves: ready, unacknowledged, running, stored.
+/// If it cannot read all of that, no task is retried.
 /// </summary>
 internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, CeleryWatch watch)
 {
@@ -59,7 +60,12 @@ internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, Ce
             return Skip(job, "The task has already been retried.");
         }
 
-        return _doubt is null ? job : job with { RetryWarning = $"{job.RetryWarning} {_doubt}".Trim() };
+        if (_doubt is not null)
+        {
+            return Skip(job, $"{_doubt} A retry could run it twice. To send it regardless, use add-job.");
+        }
+
+        return job;
     }
 
     private async Task ReadBrokerAsync()
@@ -79,7 +85,7 @@ internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, Ce
 
         if (roster.CountRunning(queue.Layout.Queue, watch.Routes) is null)
         {
-            _doubt ??= "A worker has not replied. If it is running this task again, the task runs twice.";
+            _doubt ??= "A worker has not replied. It may be running the task again.";
         }
 
         _readAt = RealTime.Clock.GetTimestamp();
@@ -101,7 +107,7 @@ internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, Ce
 
         if (cursor != "0")
         {
-            _doubt = "The broker has too many keys to search. If this task was sent to a new queue, it runs twice.";
+            _doubt = "The broker has too many keys to search. The task may have been sent to a new queue.";
         }
 
         var types = await queue.Store.ReadEachAsync(keys, key => [["TYPE", key]], omitsDenied: true);
@@ -124,7 +130,7 @@ internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, Ce
 
         if (!walk.IsDone)
         {
-            _doubt = "The broker has too many tasks to search. If this one was sent again, it runs twice.";
+            _doubt = "The broker has too many tasks to search. The task may have been sent again.";
         }
     }
 }
