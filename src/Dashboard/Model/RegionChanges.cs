@@ -34,9 +34,11 @@ internal static class RegionChanges
             }
         }
 
+        var gaps = parts.SelectMany(part => part.Page.Gaps ?? []).ToList();
         return new Page<EventView>([.. items.OrderByDescending(item => item.At)], next.Count > missing.Count ? JsonSerializer.Serialize(next) : null)
         {
             Missing = missing.Count > 0 ? missing : null,
+            Gaps = gaps.Count > 0 ? gaps : null,
         };
     }
 

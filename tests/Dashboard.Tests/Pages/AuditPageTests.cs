@@ -85,6 +85,23 @@ public class AuditPageTests : ConsoleContext
         Assert.Equal(!isUnavailable, page.Markup.Contains("No audit entries", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void TableExport_AcrossAGapOnALaterPage_Fails()
+    {
+        var end = new AuditEnd(Forced.At.AddDays(-1), Forced.At, false, "");
+        Gateway.Answer("GET", $"{Routes.Audit}?limit=100", new Page<AuditEntry>([Forced], "next"));
+        Gateway.Answer("GET", $"{Routes.Audit}?limit=100&cursor=next", new Page<AuditEntry>([], null) { End = end });
+        JSInterop.SetupModule("./_content/Quorate.Dashboard/dashboard.js").Setup<string>("receive", _ => true)
+            .SetResult("file");
+        var page = Open<AuditPage>("/audit");
+        Eventually(page, () => Assert.Single(All(page, "audit-row")));
+
+        Menu(page, "table-export");
+        Press(page, "export-csv");
+
+        Eventually(page, () => Assert.Contains("The export would be incomplete", Find(page, "audit-error").TextContent));
+    }
+
     /// <summary>Each refusal would stand in the audit against whoever opened a panel.</summary>
     [Theory]
     [InlineData(AccessAreas.Audit, 1)]

@@ -148,6 +148,21 @@ public class RecordBrowserTests : ConsoleContext
     }
 
     [Fact]
+    public void Export_ThatOmitsRecords_Fails()
+    {
+        var last = Last(Stored("0:0", "a", "first"));
+        Gateway.Tail(Earliest, last with { Progress = last.Progress with { Unreached = "An open transaction." } });
+        JSInterop.SetupModule("./_content/Quorate.Dashboard/dashboard.js").Setup<string>("receive", _ => true)
+            .SetResult("file");
+        var page = Show("&start=earliest");
+        Expect(page, "partial", "0:0");
+
+        Press(page, "records-export");
+
+        Eventually(page, () => Assert.Contains("Nothing was saved", Find(page, "records-export-error").TextContent));
+    }
+
+    [Fact]
     public void Resend_KeepsTheBytesThatWereNotEdited()
     {
         Gateway.Tail("position=1%3A4&partition=1&until=end", Last(Stored("1:4", new byte[] { 0xff }, """{"id": x}""") with

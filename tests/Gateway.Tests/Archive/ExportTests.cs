@@ -131,6 +131,57 @@ public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterF
         Assert.Empty(await http.GetStringAsync($"{Routes.ArchiveExport}?{Range(11, 20)}"));
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Changes_OfADowntimeThatTheLogNoLongerHas_AreAGap_AndFailTheExport()
+    {
+        await using var first = await ClusterFixture.StartAsync();
+        await using var second = await ClusterFixture.JoinAsync(first);
+        var export = $"{Routes.ArchiveExport}?from={At(0)}";
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(second, export));
+
+        await second.RestartAfterAsync(async () =>
+        {
+            (await first.Api.PutAsync(Routes.Key("missed"), """{"value":1}""")).Ok();
+            await Audit.AuditListingTests.CompactAsync(first);
+        });
+
+        (await second.Api.GetAsync(export)).Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
+        Assert.Equal(1, (await second.Api.GetAsync($"{Routes.Changes}?from={At(0)}")).Ok()["gaps"].GetArrayLength());
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(second, $"{export}&partial=true"));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(second, $"{export}&to={At(1)}"));
+        var later = $"{Routes.ArchiveExport}?from={DateTime.UtcNow:O}";
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(second, later));
+
+        static async Task<HttpStatusCode> StatusAsync(ClusterFixture gateway, string path)
+        {
+            using var http = new HttpClient { BaseAddress = gateway.Address };
+            using var response = await http.GetAsync(path);
+            return response.StatusCode;
+        }
+    }
+
+    [Fact]
+    public async Task Downtime_IsAGap_OnlyWhereNoOtherGatewayOfTheArchiveReceivedTheLog()
+    {
+        const string Shared = "shared";
+        await AppendAsync([], [Period("a", 0, 10), Period("a", 30, 31), Period("a", 50, 51), Period("b", 20, 60)]);
+
+        Assert.Equal([new(Start.AddSeconds(10), Start.AddSeconds(20))], await GapsAsync(0, 60));
+        Assert.Single((await GapsAsync(12, 14))!);
+        Assert.Null(await GapsAsync(0, 10));
+        Assert.Null(await GapsAsync(21, 45));
+
+        Task<List<TimeGap>?> GapsAsync(int from, int to) => ObservedPeriod.FindGapsAsync(
+            cluster.Service<ArchiveStore>(),
+            new(RecordKinds.Change, Shared, Start.AddSeconds(from), Start.AddSeconds(to)),
+            DateTimeOffset.UtcNow,
+            default);
+
+        static RecordRow Period(string gateway, int from, int to) => RecordRow.Of(
+            ObservedPeriod.Kind, Shared, Start.AddSeconds(to), gateway, new ObservedPeriod(Start.AddSeconds(from)));
+    }
+
     private static bool IsStored(string line) => line.Contains("\"system.annotation\"");
 
     private static string At(int second) => $"{Start.AddSeconds(second).UtcDateTime:O}";

@@ -260,7 +260,7 @@ public sealed class AuditListingTests(Databases databases)
         RecordRow.Of(RecordKinds.Audit, "local", entry.At, $"{RecordRow.KeyOf(entry.Revision)}-9-", entry with { Id = -1 }));
 
     /// <summary>After a long log, the nodes take a snapshot when they stop. A starting gateway cannot read the entries before it.</summary>
-    private static async Task CompactAsync(ClusterFixture cluster)
+    internal static async Task CompactAsync(ClusterFixture cluster)
     {
         var large = $$"""{"value":"{{new string('x', 600_000)}}"}""";
         (await cluster.Api.PutAsync(Routes.Key("a"), large)).Ok();

@@ -16,6 +16,10 @@ public partial class DataTable<TRow>
     [Parameter]
     public Func<TRow, CancellationToken, Task<TRow>> Whole { get; set; } = (row, _) => Task.FromResult(row);
 
+    /// <summary>Returns why the pages so far lack rows, if their gaps do not show it. An export then fails.</summary>
+    [Parameter]
+    public Func<string?>? WhyIncomplete { get; set; }
+
     private string ExportLabel => _toExport is { } all ? Text["Table.ExportedOf", Format.Number(_exported), Format.Number(all)] : Text["Table.Exported", Format.Number(_exported)];
 
     private async Task ExportAsync(TableFormat format)
@@ -90,6 +94,11 @@ public partial class DataTable<TRow>
         if (gaps.Count > 0)
         {
             throw new ExplainedException(Text["Gap.Export"]);
+        }
+
+        if (WhyIncomplete?.Invoke() is { } why)
+        {
+            throw new ExplainedException(why);
         }
     }
 }

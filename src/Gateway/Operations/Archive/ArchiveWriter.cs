@@ -61,7 +61,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     {
         get
         {
-            var written = DateTimeOffset.FromUnixTimeMilliseconds(_written);
+            var written = WrittenUntil;
             return time.GetUtcNow() - written > options.Interval + UsualDelay ? written : null;
         }
     }
@@ -77,7 +77,8 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     {
         get
         {
-            var (failure, written) = (_diskFailure ?? _failure, DateTimeOffset.FromUnixTimeMilliseconds(_written));
+            var failure = _diskFailure ?? _failure;
+            var written = WrittenUntil;
             var isBehind = options.Enabled && (failure is not null || time.GetUtcNow() - written > options.Interval + Turn);
             return new(!options.Enabled ? "none" : options.Connection is null ? "sqlite" : "postgresql", isBehind ? written : null, failure, _buffer?.Bytes ?? 0, options.BufferBytes)
             {

@@ -98,11 +98,20 @@ internal static class HistoryEndpoints
     private static async Task<Ok<Page<EventView>>> ListChanges(
         PageQuery page, TimelineQuery query, ArchiveStore archive, Region region, HttpContext context)
     {
+        var range = new RecordRange(RecordKinds.Change, region.Id, query.From, query.To ?? Present(region, context));
         var changes = await archive.PageAsync<EventView>(
-            new(RecordKinds.Change, region.Id, query.From, query.To ?? Present(region, context)), page,
-            change => query.Matches(change) && context.Rights().Sees(change), context.RequestAborted);
+            range, page, change => query.Matches(change) && context.Rights().Sees(change), context.RequestAborted);
+        if (page.Cursor is null && await FindUnobservedAsync(archive, range, region, context) is { } unobserved)
+        {
+            changes = changes with { Gaps = ListGaps.Within([.. changes.Gaps ?? [], .. unobserved], null, null) };
+        }
+
         return TypedResults.Ok(changes with { Items = [.. changes.Items.Select(StoredActions.WithArguments)] });
     }
+
+    private static Task<List<TimeGap>?> FindUnobservedAsync(
+        ArchiveStore archive, RecordRange range, Region region, HttpContext context) =>
+        ObservedPeriod.FindGapsAsync(archive, range, Present(region, context), context.RequestAborted);
 
     /// <summary>Lists chart annotations, newest first: elections, user annotations, stopped nodes, cut links, alerts, and gaps in the archive.</summary>
     private static async Task<Ok<Page<EventView>>> ListAnnotations(PageQuery page, RangeQuery range, ArchiveStore archive, Region region, HttpContext context) => TypedResults.Ok(
@@ -169,6 +178,17 @@ internal static class HistoryEndpoints
         var gaps = new ListGaps();
         var eventIds = new EventIdGaps(region.Cluster);
         var records = new RecordRange(kind, region.Id, range.From, range.To, OldestFirst: true) { Gaps = gaps };
+
+        // These lists come from log entries. Events and terms are read from the state, which outlasts a downtime.
+        var needsLog = kind is RecordKinds.Change or RecordKinds.Mark or RecordKinds.Audit;
+        if (needsLog && !MissingRecords.AreAccepted(context)
+            && await FindUnobservedAsync(archive, records, region, context) is [.., var last])
+        {
+            var detail = $"No gateway of this archive received the log between {last.From.UtcDateTime:O} and "
+                + $"{last.To.UtcDateTime:O}. Choose a time range without that period. {MissingRecords.Advice}";
+            return new ProblemResult(MissingRecords.Kind, detail);
+        }
+
         await eventIds.NotePrecedingAsync(archive, records, context.RequestAborted);
         var rows = archive.ScanAsync(records, null, context.RequestAborted).Where(row => kind switch
         {

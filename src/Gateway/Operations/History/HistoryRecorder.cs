@@ -18,6 +18,7 @@ internal sealed class HistoryRecorder(
     ChangeFeed feed, IConfiguration configuration, GatewayId gateway, MonitoringFaults faults, TimeProvider time) : BackgroundService
 {
     private readonly ChangeCollector _changes = new();
+    private readonly LogCoverage _coverage = new(region.Id, gateway.Value);
     private readonly SeriesRecorder _series = new(region.Id, systems, archive, time);
     private readonly Pictures _pictures = new(region.Id, gateway.Value);
     private Dictionary<string, string?>? _settings;
@@ -40,7 +41,14 @@ internal sealed class HistoryRecorder(
 
         sampler.Sampling += _series.Begin;
         sampler.Sampled += _series.Add;
-        region.Cluster.Changed += _changes.Note;
+        region.Cluster.Peek(state =>
+        {
+            // What the mirror has applied already was not observed, like the entries in a snapshot.
+            _coverage.Note(new MirrorChange(state, [], Restored: true));
+            region.Cluster.Changed += _coverage.Note;
+            region.Cluster.Changed += _changes.Note;
+            return true;
+        });
         await foreach (var _ in time.EachSecondAsync(stoppingToken))
         {
             faults.Guard("history", Record);
@@ -80,9 +88,13 @@ internal sealed class HistoryRecorder(
             return;
         }
 
+        // A period is taken before its changes and archived after them, so that it never claims too much.
+        var isDue = (now - _pictureAt).Duration() >= archive.Options.SnapshotInterval;
+        var observed = region.Cluster.Peek(_ => _coverage.Take(isDue));
         RecordState(now);
+        archive.Add(observed);
         archive.NotePass(region.Id);
-        if ((now - _pictureAt).Duration() >= archive.Options.SnapshotInterval)
+        if (isDue)
         {
             archive.Add(_pictures.Take(region.Cluster, systems.Others, topology.Current, _pictureAt = now));
             RecordSettings(now);

@@ -39,7 +39,7 @@ internal sealed partial class SqliteArchive
         new(5 * Minute, Kinds: [Rows, Overview, .. Changes]),
         new(Day, Step: 3600),
         new(Hour, Kinds: [RecordKinds.Alert, RecordKinds.Incident,
-            RecordKinds.Mark, RecordKinds.Term, RecordKinds.Claim]),
+            RecordKinds.Mark, RecordKinds.Term, RecordKinds.Claim, ObservedPeriod.Kind]),
         new(-Day, Step: 60),
         new(-Day, Kinds: [Rows, .. Snapshots, .. Changes]),
     ];
