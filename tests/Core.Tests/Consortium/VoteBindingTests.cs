@@ -175,6 +175,36 @@ public sealed class VoteBindingTests
         Assert.Equal(MotionStatus.Withdrawn, Assert.IsType<ConsortiumResult.Voted>(_log.Apply(A, Add, key: "orphaned")).Status);
     }
 
+    [Theory]
+    [InlineData(11, 200)]
+    [InlineData(12, 100)]
+    public void Write_ThatEveryMemberSends_IsAppliedOnce(int format, long value)
+    {
+        var log = new MemberLog(format, 64 << 20, [Policy with { Required = 2 }]);
+
+        Array.ForEach([A, B, C, D], member => log.Apply(member, MotionPropose.Of(Add, Hour)));
+
+        Assert.Equal(value, log.State.Counters.Get("x")!.Value);
+    }
+
+    [Fact]
+    public void LateWrite_IsRecognizedOnce_UntilItsMotionWouldHaveExpired()
+    {
+        var vote = MotionPropose.Of(Add, Hour);
+        var late = new ConsortiumResult.Late(_log.Propose(Add, A, B, C).Id);
+        _log.Decide(Put("1"));
+
+        Assert.Equal(late, _log.Apply(D, vote, key: "k"));
+        Assert.Equal(late, _log.Apply(D, Add, key: "k"));
+        var replica = _log.Restored();
+        Assert.Equal(MotionStatus.Pending, _log.Propose(Add, D).Status);
+        replica.Apply(_log.Last, [], out _);
+        Assert.Equal(_log.State.Freeze().Hash(), replica.Freeze().Hash());
+
+        _log.Pass(2 * Hour);
+        Assert.Equal(MotionStatus.Pending, _log.Propose(Put("1"), D).Status);
+    }
+
     [Fact]
     public void PendingWrites_LeaveRoomForAChangeOfTheCluster()
     {

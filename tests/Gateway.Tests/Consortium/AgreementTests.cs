@@ -35,6 +35,41 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
         Task<Answer> PutAsync(string value) => Api.PutAsync(Routes.Key("release"), ProcedureApi.Json(new { value }), (Headers.IdempotencyKey, value));
     }
 
+    [LinuxFact(Needs.Tls13)]
+    public async Task LateWrite_NamesTheMotionThatHasAppliedIt_AndOpensNoOther()
+    {
+        await members.SetPolicyAsync("keys", "belated", required: 2);
+        var vote = MotionPropose.Of(new KvPut("belated", null, null, "1"u8.ToArray()), 600_000);
+        await members.SignAsync("m2", vote);
+        await members.SignAsync("m3", vote);
+
+        foreach (var answer in (Answer[])[await PutAsync("late"), await PutAsync("late")])
+        {
+            answer.Problem(HttpStatusCode.Conflict, ErrorCodes.MotionConflict);
+            Assert.Contains("has already applied", answer.Text);
+        }
+
+        Assert.Contains(ErrorCodes.AgreementRequired, (await PutAsync("again")).Text);
+
+        Task<Answer> PutAsync(string key) => Api.PutAsync(Routes.Key("belated"), One, (Headers.IdempotencyKey, key));
+    }
+
+    [LinuxFact(Needs.Tls13)]
+    public async Task Policy_WithoutRequired_KeepsItsNumber()
+    {
+        const string Body = """{"setPolicy":{"area":"keys","prefix":"omitted","members":["m1","m2"]}}""";
+        await members.SetPolicyAsync("keys", "omitted", required: 2);
+
+        var id = (await Api.PostAsync(Routes.Motions, Body)).Ok()["id"].GetInt64();
+        await members.SignAsync("m2", new MotionVote(id, true));
+        await members.SignAsync("m3", new MotionVote(id, true));
+
+        var policy = (await Api.GetAsync(Routes.Policies)).Ok()["items"].EnumerateArray()
+            .Single(each => each.GetProperty("prefix").GetString() == "omitted");
+        Assert.Equal(2, policy.GetProperty("members").GetArrayLength());
+        Assert.Equal(2, policy.GetProperty("required").GetInt32());
+    }
+
     [LinuxTheory(Needs.Tls13)]
     [InlineData("m1")]
     [InlineData("m4")]

@@ -167,6 +167,26 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         Assert.Equal((ClusterLinkStates.Expired, JsonValueKind.Null), (link["state"].GetString(), link["lagMs"].ValueKind));
     }
 
+    [LinuxFact(Needs.Tls13)]
+    public async Task Open_KeepsTheSettingsThatItOmits_AndResetsThoseThatAreNull()
+    {
+        await OpenAsync(""" "sourceQueue":"kept-out","targetQueue":"kept-in","timeoutMs":5000,"creditLimit":7 """);
+
+        await OpenAsync(""" "TrustMs":900000 """);
+        Assert.True(await _trade.GetClusterLinkAsync("kept") is
+            { SourceQueue: "kept-out", TargetQueue: "kept-in", TimeoutMs: 5000, TrustMs: 900_000, CreditLimit: 7 });
+
+        await OpenAsync(""" "targetQueue":null,"creditLimit":null """);
+        Assert.True(await _trade.GetClusterLinkAsync("kept") is
+            { SourceQueue: "kept-out", TargetQueue: null, TimeoutMs: 5000, TrustMs: 900_000, CreditLimit: 0 });
+
+        async Task OpenAsync(string settings)
+        {
+            var body = $$$"""{"openLink":{"name":"kept","genesis":{{{clusters.Port.Genesis}}},{{{settings}}} }}""";
+            (await clusters.Trade.Gateway.Api.PostAsync(Routes.Motions, body)).Ok();
+        }
+    }
+
     [LinuxTheory(Needs.Tls13)]
     [InlineData("name", """ "name":"a/b","genesis":PEER """)]
     [InlineData("genesis", """ "name":"new","genesis":{"name":"port"} """)]

@@ -20,6 +20,10 @@ internal static class ConsortiumProblems
         ConsortiumResult.Lapsed lapsed => new(
             ConsortiumRoutes.MotionConflict,
             $"The motion for this write lapsed, because '{lapsed.Subject}' changed while it was pending. The write was not applied."),
+        ConsortiumResult.Late late => new(
+            ConsortiumRoutes.MotionConflict,
+            $"Motion {late.Motion} has already applied this write, without this member's vote. It was not applied again. "
+            + "To propose it once more, send it as a new request."),
         _ => null,
     };
 

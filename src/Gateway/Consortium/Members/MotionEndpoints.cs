@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http.Features;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Gateway.Permissions;
@@ -16,7 +17,7 @@ internal static class MotionEndpoints
         group.MapQuery(Routes.Motions + "/{id}", GetMotion, needed, ConsortiumProblems.MotionNotFound);
 
         var votes = group.MapGroup(Routes.Motions).Needs(AccessAreas.Members, AccessLevels.Manage, byName: false).CatchesUp();
-        votes.MapCommand(HttpMethods.Post, "", ProposeMotion, QuorumGuard.Unsafe)
+        MotionSettings.KeepBody(votes.MapCommand(HttpMethods.Post, "", ProposeMotion, QuorumGuard.Unsafe))
             .Ignores("source").AcceptsBack(typeof(PolicySpec), typeof(ConsortiumMemberView), typeof(ClusterLinkView))
             .AcceptsBack(typeof(DoubleSigningView), typeof(SlashingView));
         votes.MapCommand(HttpMethods.Post, "/{id}/vote", VoteOnMotion, ConsortiumProblems.MotionNotFound, QuorumGuard.Unsafe)
@@ -94,9 +95,11 @@ internal static class MotionEndpoints
         MotionRequest request, ClusterClient cluster, DateTimeOffset now, HttpContext context)
     {
         var consortium = context.Consortium();
+        var settings = context.Features.GetRequiredFeature<MotionSettings>();
         try
         {
-            return cluster.Peek(state => MotionRequests.ToCommand(request, state, consortium, now));
+            return cluster.Peek(state =>
+                MotionRequests.ToCommand(settings.Complete(request, state), state, consortium, now));
         }
         catch (RefusedRequestException)
         {
@@ -107,7 +110,8 @@ internal static class MotionEndpoints
                 throw;
             }
 
-            return cluster.Peek(state => MotionRequests.ToRetriedCommand(request, state, consortium, now));
+            return cluster.Peek(state =>
+                MotionRequests.ToRetriedCommand(settings.Complete(request, state), state, consortium, now));
         }
     }
 

@@ -47,7 +47,8 @@ internal static class ConsortiumFormat
                 (ref reader) => new ConsortiumResult.StateAgreed(reader.VarInt(), reader.VarInt(), reader.Bytes().ToArray()),
                 (writer, agreed) => writer.VarInt(agreed.Mark).VarInt(agreed.Length).Bytes(agreed.Hash.Span))
             .Add(165, (ref reader) => new ConsortiumResult.Lapsed(reader.String()), (writer, lapsed) => writer.String(lapsed.Subject))
-            .Add(166, (ref reader) => new ConsortiumResult.Awaiting(reader.VarInt()), (writer, awaiting) => writer.VarInt(awaiting.Ticket));
+            .Add(166, (ref reader) => new ConsortiumResult.Awaiting(reader.VarInt()), (writer, awaiting) => writer.VarInt(awaiting.Ticket))
+            .Add(167, (ref reader) => new ConsortiumResult.Late(reader.VarInt()), (writer, late) => writer.VarInt(late.Motion));
     }
 
     public static void Write(ByteWriter writer, ConsortiumMember member) =>

@@ -65,6 +65,9 @@ public abstract record ConsortiumResult : CommandResult
     /// <param name="Subject">The target's area and name.</param>
     public sealed record Lapsed(string Subject) : ConsortiumResult;
 
+    /// <summary>A motion has applied this write before the member's vote arrived. Nothing was applied again.</summary>
+    public sealed record Late(long Motion) : ConsortiumResult;
+
     /// <summary>Remembered for a proposal while its motion is pending. The ticket is the motion's id. A retry gets a <see cref="Voted"/>.</summary>
     public sealed record Awaiting(long Ticket) : ConsortiumResult, IQueuedResult;
 

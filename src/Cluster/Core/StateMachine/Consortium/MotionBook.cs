@@ -82,6 +82,13 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
 
     public CommandResult Apply(MotionPropose propose, string signer, in ApplyContext context)
     {
+        if (FindMissed(propose, signer, context) is { } missed)
+        {
+            // The member's next equal write is a new one.
+            Store(missed with { Seconders = [.. missed.Seconders, signer] });
+            return new ConsortiumResult.Late(missed.Id);
+        }
+
         var expiresAt = context.Lease.AddMs(propose.TtlMs);
         if (All().FirstOrDefault(each => each is { Status: MotionStatus.Pending, IsCall: false } && each.Change.Span.SequenceEqual(propose.Change.Span))
             is { } same && LapseIfChanged(same, context) is null)
@@ -186,6 +193,24 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
         motion with { Agreed = [.. motion.Agreed.Where(other => other != member)], Refused = [.. motion.Refused.Where(other => other != member)] };
 
     private static ConsortiumResult.Rejected Unconfirmed(ProcedureCommit commit) => ConsortiumResult.Reject(RejectionKind.NeedsConfirmation, commit.Name);
+
+    /// <summary>
+    /// The oldest motion that has applied the same write without this member. Members that all send one write pass it
+    /// before the last of them arrive, and those must not pass it again. A change of the cluster needs over two thirds,
+    /// which the late members never have.
+    /// </summary>
+    private Motion? FindMissed(MotionPropose propose, string signer, in ApplyContext context)
+    {
+        if (!context.Rules.RecognizesLateWrites)
+        {
+            return null;
+        }
+
+        var now = context.Lease;
+        return All().FirstOrDefault(each => each.Status == MotionStatus.Passed && each.ExpiresAt > now
+            && Motion.IsWrite(each.Command) && !each.Agreed.Contains(signer) && !each.Seconders.Contains(signer)
+            && each.Change.Span.SequenceEqual(propose.Change.Span));
+    }
 
     /// <summary>The result of a call whose reads have changed; null if they have not.</summary>
     private CommandResult? Conflict(ProcedureCommit call, in ApplyContext context) => call.IsCurrent(state) ? null : state.Carry(call, context);

@@ -108,6 +108,9 @@ public readonly record struct LogRules
     /// </summary>
     public bool KeepsLosers => _format >= 12;
 
+    /// <summary>A member's write that arrives after its motion has passed opens no other motion.</summary>
+    public bool RecognizesLateWrites => _format >= 12;
+
     /// <summary>A region that is restored writes under a new identity.</summary>
     public bool RenamesRestoredWriters => _format >= 12;
 
