@@ -90,7 +90,7 @@ public class AuditPageTests : ConsoleContext
     {
         var end = new AuditEnd(Forced.At.AddDays(-1), Forced.At, false, "");
         Gateway.Answer("GET", $"{Routes.Audit}?limit=100", new Page<AuditEntry>([Forced], "next"));
-        Gateway.Answer("GET", $"{Routes.Audit}?limit=100&cursor=next", new Page<AuditEntry>([], null) { End = end });
+        Gateway.Answer("GET", $"{Routes.Audit}?cursor=next&limit=100", new Page<AuditEntry>([], null) { End = end });
         JSInterop.SetupModule("./_content/Quorate.Dashboard/dashboard.js").Setup<string>("receive", _ => true)
             .SetResult("file");
         var page = Open<AuditPage>("/audit");
