@@ -57,7 +57,10 @@ internal static class MotionCommands
         return command.Runs(async call =>
         {
             var request = await change(call) with { Member = call.Get(As), TtlMs = (long?)call.Get(Ttl)?.TotalMilliseconds, Force = IsForced(call) };
-            Print(call, await call.Client.ProposeMotionAsync(request, call.Reason, call.Stop), agrees: true);
+
+            // The command has added the stored settings, so a null resets one.
+            var client = call.Client.Replacing();
+            Print(call, await client.ProposeMotionAsync(request, call.Reason, call.Stop), agrees: true);
         });
     }
 

@@ -41,8 +41,25 @@ public sealed partial class QuorateClient
     public Task<MotionView> GetMotionAsync(long id, CancellationToken cancellation = default) => GetAsync<MotionView>(Routes.Motion(id), cancellation);
 
     /// <summary>Opens a motion with this member's vote, or votes for the open motion that has the same change.</summary>
-    public Task<MotionResponse> ProposeMotionAsync(MotionRequest request, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<MotionResponse>(Request(HttpMethod.Post, Routes.Motions, request, reason), cancellation);
+    /// <remarks>A link keeps each setting that is null, unless this client is <see cref="Replacing"/>.</remarks>
+    public Task<MotionResponse> ProposeMotionAsync(MotionRequest request, string? reason = null, CancellationToken cancellation = default)
+    {
+        var message = Request(HttpMethod.Post, Routes.Motions, request, reason);
+        if (request.OpenLink is not null && !_resetsNulls)
+        {
+            var type = ClientJson.Contract.GetTypeInfo(typeof(MotionRequest));
+            var body = JsonSerializer.SerializeToNode(request, type)!;
+            var link = body["openLink"]!.AsObject();
+            foreach (var (name, _) in link.Where(member => member.Value is null).ToList())
+            {
+                link.Remove(name);
+            }
+
+            message.Content = new StringContent(body.ToJsonString(type.Options), null, "application/json");
+        }
+
+        return SendAsync<MotionResponse>(message, cancellation);
+    }
 
     /// <param name="request">Null votes for the motion as the gateway's own member.</param>
     public Task<MotionResponse> VoteOnMotionAsync(

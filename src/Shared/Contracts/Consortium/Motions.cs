@@ -21,7 +21,7 @@ public static partial class Routes
 /// <param name="Format">The new log format. Raising the format cannot be undone.</param>
 /// <param name="Member">The proposing member. Default: the gateway's own. Another member must run in the gateway's process.</param>
 /// <param name="TtlMs">Milliseconds until the motion expires: 1 second to 30 days. Default 7 days.</param>
-/// <param name="OpenLink">Opens this end of a link to another cluster, or replaces all of its settings. The peer and the source cannot change.</param>
+/// <param name="OpenLink">Opens this end of a link to another cluster, or changes the settings that are given. The peer and the source cannot change.</param>
 /// <param name="ResumeLink">The name of a frozen or expired link whose peer is to be trusted again.</param>
 /// <param name="CloseLink">Closes this end of a link permanently.</param>
 /// <example>{ "setPolicy": { "area": "keys", "prefix": "releases/", "members": ["m1", "m2", "m3"], "required": 2 } }</example>
