@@ -23,7 +23,6 @@ internal static class Transport
             BaseAddress = connection.Gateways[0],
             Timeout = Timeout.InfiniteTimeSpan,
         };
-        http.DefaultRequestHeaders.TryAddWithoutValidation("Prefer", "handling=strict");
         return http;
     }
 

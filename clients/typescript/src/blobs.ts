@@ -3,7 +3,7 @@ import { newChecksum } from "#platform";
 import type * as api from "./api.js";
 import { hasCode, KEY_WINDOW_MS, QuorateError, resultOf, type RequestOptions } from "./connection.js";
 import { Documents } from "./documents.js";
-import { checkOptions, checkWriteOptions } from "./options.js";
+import { checkOptions, pickRequest } from "./options.js";
 import { concat, partsOf, type BlobContent, type Part } from "./parts.js";
 import { segment, withQuery } from "./paths.js";
 import { blobError, readRanges, type Range } from "./ranges.js";
@@ -18,6 +18,9 @@ const PROBED_BYTES = 256 << 10;
 const MAY_BE_STORED = [
   "blob_changed", "upload_not_found", "upload_replaced", "result_unavailable", "idempotency_key_reused",
 ] as const;
+
+const STREAM = ["ifMatch", "headers", "signal", "timeoutMs", "retryMs"] as const;
+const CONDITIONS = ["ifNoneMatch", ...STREAM] as const;
 
 /** Each condition is a blob's `sha256`, or `*` for any blob. One that fails throws `blob_changed`. */
 export interface BlobConditions extends Omit<RequestOptions, "idempotencyKey"> {
@@ -39,7 +42,7 @@ export interface DownloadedBlob {
 export class Blobs extends Documents {
   /** Uploads bytes, a `Blob`, a `File` or a stream. Throws `upload_replaced` if another upload of the blob begins meanwhile. */
   async uploadBlob(id: string, content: BlobContent, options: UploadOptions = {}): Promise<api.PutBlobResponse> {
-    checkWriteOptions(options);
+    checkOptions(options, ["contentType", ...CONDITIONS]);
     const contentType = options.contentType ?? ((content as Blob).type || "application/octet-stream");
     const headers = { "Content-Type": contentType, ...headersOf(options) };
     const whole = newChecksum();
@@ -62,7 +65,7 @@ export class Blobs extends Documents {
 
   /** Returns the verified content, or undefined if the blob matches `ifNoneMatch`. Throws `blob_not_found` if there is no such blob. */
   async downloadBlob(id: string, options: BlobConditions = {}): Promise<DownloadedBlob | undefined> {
-    checkOptions(options);
+    checkOptions(options, CONDITIONS);
     const ranges: Range[] = [];
     try {
       for await (const range of this.#download(id, options)) ranges.push(range);
@@ -75,7 +78,7 @@ export class Blobs extends Documents {
 
   /** Yields the content in parts. The last part is yielded only if the checksum of the whole is correct. */
   async *streamBlob(id: string, options: Omit<BlobConditions, "ifNoneMatch"> = {}): AsyncGenerator<Uint8Array> {
-    checkOptions(options);
+    checkOptions(options, STREAM);
     for await (const range of this.#download(id, options)) yield range.content;
   }
 
@@ -86,8 +89,8 @@ export class Blobs extends Documents {
   }
 
   async deleteBlob(id: string, options: BlobConditions = {}): Promise<api.DeleteBlobResponse> {
-    checkOptions(options);
-    return this.request("DELETE", blobPath(id), undefined, { ...options, headers: headersOf(options) });
+    checkOptions(options, CONDITIONS);
+    return this.request("DELETE", blobPath(id), undefined, { ...pickRequest(options), headers: headersOf(options) });
   }
 
   async #finish(id: string, part: Part, sha256: string, options: RequestOptions): Promise<api.PutBlobResponse> {

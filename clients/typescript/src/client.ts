@@ -6,7 +6,7 @@ import { stringify } from "./json.js";
 import { hold, holdIfGranted } from "./lease.js";
 import type { Grant, LeaseOptions } from "./locks.js";
 import { fenceOf, identity, isCausedBy, TTL_MS } from "./loops.js";
-import { checkOptions } from "./options.js";
+import { checkOptions, LOOP, requestOptions } from "./options.js";
 import { segment, withQuery } from "./paths.js";
 import { reporter } from "./reporting.js";
 import { acquiring, settleAll, settleBeforeRelease } from "./unawaited.js";
@@ -54,7 +54,8 @@ export class Quorate extends Workflows {
   }
 
   async put(key: string, value: unknown, options: RequestOptions & Pick<api.PutKeyRequest, "ttlMs"> = {}): Promise<api.PutKeyResponse> {
-    return this.request("PUT", `kv/${segment(key)}`, { value, ttlMs: options.ttlMs } satisfies api.PutKeyRequest, options);
+    const request = requestOptions(options, "ttlMs");
+    return this.request("PUT", `kv/${segment(key)}`, { value, ttlMs: options.ttlMs } satisfies api.PutKeyRequest, request);
   }
 
   async delete(key: string, options?: RequestOptions): Promise<api.DeleteKeyResponse> {
@@ -87,7 +88,8 @@ export class Quorate extends Workflows {
 
   /** Posts a pending transfer. With `amount`, moves that part and releases the rest. */
   async postTransfer(id: string, options: RequestOptions & api.PostTransferRequest = {}): Promise<api.LedgerTransferView> {
-    return this.request("POST", `ledger/transfers/${segment(id)}/post`, { amount: options.amount }, options);
+    const request = requestOptions(options, "amount");
+    return this.request("POST", `ledger/transfers/${segment(id)}/post`, { amount: options.amount }, request);
   }
 
   async voidTransfer(id: string, options?: RequestOptions): Promise<api.LedgerTransferView> {
@@ -105,7 +107,7 @@ export class Quorate extends Workflows {
   }
 
   async #lead<T>(election: string, work: (term: Term) => T | Promise<T>, options: LeaderOptions): Promise<T> {
-    checkOptions(options);
+    checkOptions(options, ["ttlMs", "value", "primitive", ...LOOP]);
     rejectGeneratorFunction(work);
     const { ttlMs = TTL_MS, value, signal, primitive = "election", onError = this.onError } = options;
     if (primitive === "lock") {
@@ -140,7 +142,7 @@ export class Quorate extends Workflows {
 
   /** Handles one message after the other until the signal is aborted: acked when the handler returns, given back when it throws. */
   async consume(queue: string, handle: (message: api.DeliveredMessage, signal: AbortSignal) => unknown, options: ConsumeOptions = {}): Promise<void> {
-    checkOptions(options);
+    checkOptions(options, ["visibilityMs", "retryDelayMs", "finishOnStop", ...LOOP]);
     rejectGeneratorFunction(handle);
     const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = this.onError, signal, finishOnStop = false } = options;
     stringify({ retryDelayMs }); // Throws now, and not at the first nack.
@@ -177,7 +179,7 @@ export class Quorate extends Workflows {
 
   /** The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`. */
   async *watch(prefix: string, options: LoopOptions & { after?: number | string } = {}): AsyncGenerator<WatchEvent & { position: string }> {
-    checkOptions(options);
+    checkOptions(options, ["after", ...LOOP]);
     let newer = new Map<string, number>(); // The listed keys that were ahead of their snapshot. They must not go back in time.
     for await (const message of this.stream(`kv:watch?prefix=${encodeURIComponent(textOf(prefix, "prefix"))}`, options.after, options)) {
       const { version } = message;

@@ -5,7 +5,7 @@ import { now } from "./clock.js";
 import type { HttpRequest } from "./fetch.js";
 import { encodeHeader } from "./headers.js";
 import { checkOperands, parse, stringify } from "./json.js";
-import { checkOptions, checkWriteOptions } from "./options.js";
+import { checkOptions, REQUEST } from "./options.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
 import { checkDurations, textOf } from "./values.js";
@@ -113,7 +113,7 @@ export class Connection {
   readonly #alwaysBigInt: boolean;
 
   constructor(options: Options = {}) {
-    checkOptions(options);
+    checkOptions(options, ["url", "token", "timeoutMs", "retryMs", "alwaysBigInt", "onError"]);
     const { url = defaults().url || "http://localhost:5080", token = defaults().token } = options;
     const { timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false, onError } = options;
     this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
@@ -128,8 +128,7 @@ export class Connection {
 
   /** Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key, so it happens once. */
   async request<T = unknown>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<T> {
-    if (method.toUpperCase() === "GET") checkOptions(options);
-    else checkWriteOptions(options);
+    checkOptions(options, REQUEST);
     if (isBinary(body)) throw new TypeError("request sends only JSON. Use uploadBlob for binary content.");
     const alwaysBigInt = checkOperands(path, body) || this.#alwaysBigInt;
     const read = (response: Response) => resultOf(response, alwaysBigInt).catch(error => Promise.reject(notJson(response, error) ?? error));

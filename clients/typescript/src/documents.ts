@@ -1,6 +1,6 @@
 import type * as api from "./api.js";
 import { Connection, type LoopOptions, type RequestOptions } from "./connection.js";
-import { checkOptions } from "./options.js";
+import { checkOptions, LOOP, requestOptions } from "./options.js";
 import { segment, withQuery } from "./paths.js";
 
 export interface PageOptions extends RequestOptions {
@@ -12,6 +12,7 @@ export interface PageOptions extends RequestOptions {
 
 const collectionPath = (name: string) => `collections/${segment(name)}`;
 const documentPath = (collection: string, key: string) => `${collectionPath(collection)}/docs/${segment(key)}`;
+const PAGE = ["prefix", "limit", "cursor"] as const;
 const pageQuery = ({ prefix, limit, cursor }: PageOptions) => ({ prefix, limit, cursor });
 
 /** Collections, documents, their changes and their conflicts. */
@@ -21,7 +22,8 @@ export class Documents extends Connection {
    * others are kept until the conflict is resolved.
    */
   async createCollection(name: string, options: RequestOptions & Pick<api.CreateCollectionRequest, "conflictStrategy"> = {}): Promise<api.CollectionView> {
-    return this.request("POST", "collections", { name, conflictStrategy: options.conflictStrategy } satisfies api.CreateCollectionRequest, options);
+    const request = requestOptions(options, "conflictStrategy");
+    return this.request("POST", "collections", { name, conflictStrategy: options.conflictStrategy } satisfies api.CreateCollectionRequest, request);
   }
 
   /** Undefined if there is no such collection. */
@@ -30,7 +32,8 @@ export class Documents extends Connection {
   }
 
   async listCollections(options: PageOptions = {}): Promise<api.PageOfCollectionView> {
-    return this.request("GET", withQuery("collections", pageQuery(options)), undefined, options);
+    const request = requestOptions(options, ...PAGE);
+    return this.request("GET", withQuery("collections", pageQuery(options)), undefined, request);
   }
 
   /** Deletes a collection with all its documents. */
@@ -47,19 +50,21 @@ export class Documents extends Connection {
   async putDocument(
     collection: string, key: string, value: unknown, options: RequestOptions & { rev?: string | null; ifAbsent?: boolean } = {},
   ): Promise<api.PutDocumentResponse> {
-    checkOptions(options);
+    const request = requestOptions(options, "rev", "ifAbsent");
     const headers = { ...(options.ifAbsent && { "If-None-Match": "*" }), ...options.headers };
-    return this.request("PUT", documentPath(collection, key), { value, rev: options.rev } satisfies api.PutDocumentRequest, { ...options, headers });
+    return this.request("PUT", documentPath(collection, key), { value, rev: options.rev } satisfies api.PutDocumentRequest, { ...request, headers });
   }
 
   /** Throws `rev_conflict` unless the document has the revision `rev`. */
   async deleteDocument(collection: string, key: string, options: RequestOptions & { rev?: string | null } = {}): Promise<api.DeleteDocumentResponse> {
-    return this.request("DELETE", withQuery(documentPath(collection, key), { rev: options.rev }), undefined, options);
+    const request = requestOptions(options, "rev");
+    return this.request("DELETE", withQuery(documentPath(collection, key), { rev: options.rev }), undefined, request);
   }
 
   /** One page. Values over 4 KiB are omitted and marked `truncated`. */
   async listDocuments(collection: string, options: PageOptions = {}): Promise<api.PageOfDocumentView> {
-    return this.request("GET", withQuery(`${collectionPath(collection)}/docs`, pageQuery(options)), undefined, options);
+    const request = requestOptions(options, ...PAGE);
+    return this.request("GET", withQuery(`${collectionPath(collection)}/docs`, pageQuery(options)), undefined, request);
   }
 
   /**
@@ -67,12 +72,13 @@ export class Documents extends Connection {
    * Throws `position_expired` if those changes are no longer complete. Start again without `since`, and replace the local copy.
    */
   async getChanges(collection: string, options: RequestOptions & { since?: string | null; limit?: number } = {}): Promise<api.DocumentChanges> {
-    return this.request("GET", withQuery(`${collectionPath(collection)}/changes`, { since: options.since, limit: options.limit }), undefined, options);
+    const request = requestOptions(options, "since", "limit");
+    return this.request("GET", withQuery(`${collectionPath(collection)}/changes`, { since: options.since, limit: options.limit }), undefined, request);
   }
 
   /** The pages of `getChanges`, and then a page for each new change. It continues through outages, and can throw `position_expired` at any time. */
   async *watchChanges(collection: string, options: LoopOptions & { since?: string | null } = {}): AsyncGenerator<api.DocumentChanges> {
-    checkOptions(options);
+    checkOptions(options, ["since", ...LOOP]);
     let { since } = options;
     const resume = (): Record<string, string> => (since ? { "Last-Event-ID": since } : {});
     for await (const page of this.events<api.DocumentChanges>(`${collectionPath(collection)}/changes:watch`, resume, options)) {
@@ -88,7 +94,8 @@ export class Documents extends Connection {
 
   /** One page, newest first. Values over 4 KiB are omitted and marked `truncated`. */
   async listConflicts(options: PageOptions & { collection?: string; status?: api.ConflictView["status"] } = {}): Promise<api.PageOfConflictView> {
-    return this.request("GET", withQuery("conflicts", { ...pageQuery(options), collection: options.collection, status: options.status }), undefined, options);
+    const request = requestOptions(options, "collection", "status", ...PAGE);
+    return this.request("GET", withQuery("conflicts", { ...pageQuery(options), collection: options.collection, status: options.status }), undefined, request);
   }
 
   /** `resolution` has one of `value`, `region` and `strategy`. With the conflict's `rev`, it throws `rev_conflict` after a later write. */

@@ -6,7 +6,7 @@ import { hasCode, QuorateError, type RequestOptions } from "./connection.js";
 import { rejectGeneratorFunction } from "./generators.js";
 import { holdIfGranted } from "./lease.js";
 import { fenceOf, identity, Loops, TTL_MS } from "./loops.js";
-import { checkOptions } from "./options.js";
+import { checkOptions, LOOP } from "./options.js";
 import { segment } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline } from "./signals.js";
@@ -24,6 +24,9 @@ export interface LockGrant extends Grant {
   /** Headers for writes that may happen only while the lock is held. */
   fence: Record<string, string>;
 }
+
+const OF_SET = ["ttlMs", "waitMs", ...LOOP] as const;
+const OF_LOCK = ["mode", "permits", "take", ...OF_SET] as const;
 
 export interface LeaseOptions {
   /** How long it outlasts a holder that has died. Default 30,000. */
@@ -90,7 +93,7 @@ export class Locks extends Loops {
   /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
   lock<T>(name: string, work: Work<HeldLock, T>, options: LockOptions = {}): Promise<T> {
     return acquiring([name], async () => {
-      checkOptions(options);
+      checkOptions(options, ["owner", ...OF_LOCK]);
       return this.#holdOne(ownerNamed(options.owner), name, work, options);
     });
   }
@@ -99,7 +102,7 @@ export class Locks extends Loops {
   lockAll<T>(locks: LockNames, work: Work<HeldLocks, T>, options: LockSetOptions = {}): Promise<T> {
     const names = Array.isArray(locks) ? locks.map(each => each?.name ?? each) : [];
     return acquiring(names, async () => {
-      checkOptions(options);
+      checkOptions(options, ["owner", ...OF_SET]);
       return this.#holdAll(ownerNamed(options.owner), locks, work, options);
     });
   }
@@ -203,15 +206,15 @@ export class Locks extends Loops {
   }
 
   #nesting(owner: Owner, signal: AbortSignal, onError: ErrorHandler | undefined): Nesting & { signal: AbortSignal } {
-    const inherit = (options?: LockOptions) => {
-      checkOptions(options);
+    const inherit = (options: LockOptions | undefined, known: readonly (keyof LockOptions)[]) => {
+      checkOptions(options, known);
       return { signal, onError, ...options };
     };
     return {
       owner: owner.name,
       signal,
-      lock: async (name, work, options) => this.#holdOne(owner, name, work, inherit(options)),
-      lockAll: async (locks, work, options) => this.#holdAll(owner, locks, work, inherit(options)),
+      lock: async (name, work, options) => this.#holdOne(owner, name, work, inherit(options, OF_LOCK)),
+      lockAll: async (locks, work, options) => this.#holdAll(owner, locks, work, inherit(options, OF_SET)),
     };
   }
 }

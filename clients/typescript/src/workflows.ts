@@ -7,7 +7,7 @@ import { parse, stringify } from "./json.js";
 import { hold } from "./lease.js";
 import { Locks } from "./locks.js";
 import { afterGrace, identity, isCausedBy, LONGEST_WAIT_MS, OUTAGE_PAUSE_MS, POLL_MS, TTL_MS } from "./loops.js";
-import { checkOptions } from "./options.js";
+import { checkOptions, LOOP, requestOptions } from "./options.js";
 import { segment, withQuery } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
@@ -64,8 +64,9 @@ const RELEASE: Outcome = { operation: "release" };
 export class Workflows extends Locks {
   /** Starts a run. Repeating `id` with the same input starts no second one. */
   async startRun(workflow: string, input?: unknown, options: StartRunOptions = {}): Promise<api.RunResponse> {
+    const request = requestOptions(options, "id", "proposals");
     const body: api.StartRunRequest = { id: options.id, input, proposals: options.proposals };
-    return this.request("POST", `workflows/${segment(workflow)}/runs`, body, options);
+    return this.request("POST", `workflows/${segment(workflow)}/runs`, body, request);
   }
 
   /** Sends the signal that a step waits for. A signal that arrives early is kept. */
@@ -77,7 +78,7 @@ export class Workflows extends Locks {
 
   /** Returns the run once it is completed, failed, cancelled or stuck. The wait outlasts outages. */
   async waitForRun(workflow: string, id: string, options: LoopOptions = {}): Promise<api.RunView> {
-    checkOptions(options);
+    checkOptions(options, LOOP);
     const { signal, onError = this.onError } = options;
     const report = reporter(`Waiting for the run '${id}' of '${workflow}'`, onError);
     // The first request passes over a gateway that is frozen.
@@ -91,7 +92,7 @@ export class Workflows extends Locks {
 
   /** Executes the tasks of a task queue, one at a time, until the signal is aborted. The handler returns the output. */
   async work(queue: string, handle: Handler, options: WorkOptions = {}): Promise<void> {
-    checkOptions(options);
+    checkOptions(options, ["leaseMs", "name", "finishOnStop", ...LOOP]);
     rejectGeneratorFunction(handle);
     const { leaseMs = TTL_MS, name = identity(), onError = this.onError, signal, finishOnStop = false } = options;
     const report = reporter(`Working on '${queue}'`, onError);

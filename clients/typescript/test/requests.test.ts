@@ -99,3 +99,31 @@ it("a redirect to another origin names the new address", async () => {
   }
   await rejects(new Quorate({ url: moved, token: "" }).request("GET", "kv/a"), { message: /returned status 401/ });
 });
+
+it("an unknown option is rejected before anything is sent", async () => {
+  const client = new Quorate();
+  const ttl = { ttl: 5 } as never;
+  const never = () => Promise.reject(new Error("The work must not start."));
+  const calls: (() => Promise<unknown>)[] = [
+    async () => new Quorate(ttl),
+    () => client.request("GET", "kv", undefined, ttl),
+    () => client.get("k", ttl),
+    () => client.put("k", 1, ttl),
+    () => client.delete("k", { ttlMs: 5, ttl: 5 } as never),
+    () => client.enqueue("q", [{ body: 1 }], ttl),
+    () => client.postTransfer("t", ttl),
+    () => client.createCollection("c", ttl),
+    () => client.listDocuments("c", ttl),
+    () => client.putDocument("c", "k", 1, ttl),
+    () => client.uploadBlob("b", new Uint8Array(1), ttl),
+    () => client.downloadBlob("b", ttl),
+    () => client.lock("l", never, ttl),
+    () => client.lockAll(["l"], never, ttl),
+    () => client.leader("e", never, ttl),
+    () => client.consume("q", never, ttl),
+    () => client.work("q", never, ttl),
+    () => client.startRun("w", 1, ttl),
+    () => client.watch("k", ttl).next(),
+  ];
+  for (const call of calls) await rejects(call, { name: "TypeError", message: /^Unknown option 'ttl(Ms)?'\. Known options: / });
+});

@@ -66,6 +66,6 @@ it("options that would be ignored are rejected", async () => {
       }
     }
     equal(await client.get(name, held), undefined);
-    await client.put(name, 1, { ...held, headers: { ...held.fence, "X-Reason": undefined } });
+    await client.put(name, 1, { signal: held.signal, headers: { ...held.fence, "X-Reason": undefined } });
   });
 });

@@ -22,9 +22,7 @@ public sealed partial class QuorateClient
         string name, JsonElement definition, bool dryRun, string? reason = null, CancellationToken cancellation = default)
     {
         var path = WithQuery(Routes.Workflow(name), ("dryRun", dryRun ? "true" : null));
-        var request = Request(HttpMethod.Put, path, WithResets(definition), reason);
-        request.Headers.TryAddWithoutValidation("Prefer", "handling=strict");
-        return SendAsync<WorkflowView>(request, cancellation);
+        return SendAsync<WorkflowView>(Request(HttpMethod.Put, path, WithResets(definition), reason), cancellation);
     }
 
     /// <summary>A file or an editor has the whole definition, so a setting that it lacks must not stay.</summary>

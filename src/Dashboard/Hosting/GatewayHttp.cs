@@ -19,7 +19,6 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
         {
             BaseAddress = LateAddressHandler.Placeholder,
             Timeout = Timeout,
-            DefaultRequestHeaders = { { "Prefer", "handling=strict" } },
         },
         options.Value.AccessToken(circuit))
         .Replacing() // An empty field of a form resets its setting.

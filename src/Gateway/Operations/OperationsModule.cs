@@ -41,7 +41,7 @@ internal sealed class OperationsModule : GatewayModule
 
     public override void AddAcrossRegions(WebApplicationBuilder builder)
     {
-        builder.Services.AddEvaluation().AddOverview().AddIncidents().AddAlertRound().AddRoutes(OperationsInput.Declare);
+        builder.Services.AddEvaluation().AddOverview().AddIncidents().AddAlertRound();
         if (GatewaySettings.DemoEnabled.Read(builder.Configuration))
         {
             builder.Services.AddHostedService<DemoWorkload>().AddHostedService<DemoJobs>().AddHostedService<DemoKafka>();

@@ -34,7 +34,6 @@ internal static class QuorateApi
 
         // Bad requests reach the table of problems as exceptions, in every environment.
         services.Configure<RouteHandlerOptions>(handlers => handlers.ThrowOnBadRequest = true);
-        services.AddSingleton<IgnoredInputMeter>().AddSingleton<IInstruments>(provider => provider.GetRequiredService<IgnoredInputMeter>());
         return services.AddSingleton<ResultViews>().AddSingleton<GatewayMemos>();
     }
 

@@ -14,18 +14,11 @@ public sealed class NameSimilarityTests
     [InlineData("max-deliveries", "maxDeliveries")]
     [InlineData("prefixes", "prefix")]
     [InlineData("maxDelivery", "maxDeliveries")]
-    [InlineData("ttl", "ttlMs")]
-    [InlineData("ttlInSeconds", "ttlMs")]
-    [InlineData("po", "op")]
     [InlineData("mdoe", "mode")]
     [InlineData("cmpare", "compare")]
     [InlineData("konpare", "compare")]
     [InlineData("visiblity", "visibilityMs")]
-    [InlineData("revision", "rev")]
-    [InlineData("token", "fencingToken")]
     [InlineData("keyPrefix", "prefix")]
-    [InlineData("visibilityTimeout", "visibilityMs")]
-    [InlineData("MessageDeduplicationId", "dedupId")]
     public void Closest_OfANearMiss_IsTheIntendedName(string name, string expected) => Assert.Equal(expected, NameSimilarity.Closest(name, Known));
 
     [Theory]
@@ -33,7 +26,6 @@ public sealed class NameSimilarityTests
     [InlineData("_")]
     [InlineData("ts")]
     [InlineData("foo")]
-    [InlineData("note")]
     [InlineData("meta")]
     [InlineData("trace")]
     [InlineData("traceId")]
@@ -42,6 +34,16 @@ public sealed class NameSimilarityTests
     [InlineData("options")]
     [InlineData("名前")]
     public void Closest_OfAnUnrelatedName_IsNull(string name) => Assert.Null(NameSimilarity.Closest(name, Known));
+
+    [Theory]
+    [InlineData("po", "op")]
+    [InlineData("ttl", "ttlMs")]
+    [InlineData("ttlSeconds", "ttlMs")]
+    [InlineData("revision", "rev")]
+    [InlineData("visibilityTimeout", "visibilityMs")]
+    [InlineData("MessageDeduplicationId", "dedupId")]
+    public void Closest_WithALooseLimit_FindsOtherFormsToo(string name, string expected) =>
+        Assert.Equal(expected, NameSimilarity.Closest(name, Known, NameSimilarity.Loose));
 
     [Fact]
     public void Closest_OfAVeryLongName_IsNull() => Assert.Null(NameSimilarity.Closest("prefix" + new string('x', 100_000), Known));

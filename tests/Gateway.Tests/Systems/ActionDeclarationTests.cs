@@ -22,7 +22,7 @@ public sealed class ActionDeclarationTests
     [Fact]
     public void Declarations_AndTheRequest_HaveTheSameMembers()
     {
-        var declared = ActionInfo.All.SelectMany(action => action.Members.Concat(action.Ignored)).Append("preview");
+        var declared = ActionInfo.All.SelectMany(action => action.Members).Append("preview");
 
         Assert.Equal(ActionMember.All.Select(member => member.Name).Order(), declared.Distinct().Order());
         Assert.All(ActionInfo.All, action => Assert.Empty(action.Audited.Except(action.Members)));

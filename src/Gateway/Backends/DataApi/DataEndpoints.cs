@@ -14,17 +14,6 @@ namespace Quorate.Gateway.DataApi;
 /// <summary>The routes for the values, channels and locks of an attached Redis.</summary>
 internal static class DataEndpoints
 {
-    private const string ValueConditions = "expected version revision fencingToken db database";
-    private const string ValueOptions = "exat pxat get returnOld overwrite field element type base64";
-
-    private static readonly Type[] Values =
-    [
-        typeof(SystemValue), typeof(SystemKey), typeof(SystemKeyContent), typeof(SystemKeyElement), typeof(SystemRecord),
-        typeof(SystemEntry), typeof(HealthProblem),
-    ];
-
-    private static readonly Type[] Locks =
-        [typeof(SystemLockGrant), typeof(LockView), typeof(LockHolder), typeof(LockWaiter), typeof(LockTransitionView)];
     private const string LastEventId = "Last-Event-ID";
 
     private static readonly ProblemKind[] Problems =
@@ -39,7 +28,7 @@ internal static class DataEndpoints
         new(LastEventId, ParameterLocation.Header, "Marks a reconnection. The first event then has `isInterrupted`. No messages are repeated.");
 
     public static IServiceCollection AddSystemData(this IServiceCollection services) =>
-        services.AddSingleton<ISystemData, SystemData>().AddRoutes(Map).AddRoutes(SystemInput.Declare);
+        services.AddSingleton<ISystemData, SystemData>().AddRoutes(Map);
 
     private static void Map(IEndpointRouteBuilder routes)
     {
@@ -52,25 +41,19 @@ internal static class DataEndpoints
 
         var writes = system.MapGroup("").WithMetadata(WriteHeaders.IdempotencyKeyDoc, ReasonHeader.Doc, new ChangesBesideTheLog())
             .WithMetadata(new RejectsFences())
-            .NeedsObject("key").Rejects(RouteInput.Behaviors);
-        writes.MapOperation(HttpMethods.Put, "/values/{key}", SetSystemValue, WriteProblems)
-            .Rejects(ValueConditions, ValueOptions, RouteInput.Lifetimes).AcceptsBack(Values);
-        writes.MapOperation(HttpMethods.Delete, "/values/{key}", DeleteSystemValue, WriteProblems)
-            .Rejects(ValueConditions, "field element rev");
-        writes.MapOperation(HttpMethods.Post, "/values/{key}/cas", SwapSystemValue, [.. WriteProblems, SystemData.ValueMismatch])
-            .Rejects(ValueConditions, ValueOptions, RouteInput.Lifetimes).AcceptsBack(Values);
-        writes.MapOperation(HttpMethods.Post, "/channels/{channel}", PublishToChannel, WriteProblems).NeedsObject("channel")
-            .Rejects(RouteInput.Lifetimes, "retain durable persistent sharded pattern headers base64")
-            .AcceptsBack(Values);
+            .NeedsObject("key");
+        writes.MapOperation(HttpMethods.Put, "/values/{key}", SetSystemValue, WriteProblems);
+        writes.MapOperation(HttpMethods.Delete, "/values/{key}", DeleteSystemValue, WriteProblems);
+        writes.MapOperation(HttpMethods.Post, "/values/{key}/cas", SwapSystemValue, [.. WriteProblems, SystemData.ValueMismatch]);
+        writes.MapOperation(HttpMethods.Post, "/channels/{channel}", PublishToChannel, WriteProblems).NeedsObject("channel");
         writes.MapOperation(HttpMethods.Post, "/locks/{key}/acquire", AcquireSystemLock,
             [.. WriteProblems, LockProblems.LockHeld])
-            .Rejects(RouteInput.Lifetimes, "waitMs blocking retries retryCount mode shared permits force steal autoRenew atLeast")
-            .Rejects("reentrant fair db database").AcceptsBack(Locks);
+            .AcceptsBack(typeof(SystemLockGrant));
         writes.MapOperation(HttpMethods.Post, "/locks/{key}/renew", RenewSystemLock, [.. WriteProblems, ApiProblems.StaleToken])
-            .Rejects("db database").AcceptsBack(Locks);
+            .AcceptsBack(typeof(SystemLockGrant));
         writes.MapOperation(HttpMethods.Post, "/locks/{key}/release", ReleaseSystemLock,
             [.. WriteProblems, ApiProblems.StaleToken])
-            .Rejects("force atLeast db database").AcceptsBack(Locks);
+            .AcceptsBack(typeof(SystemLockGrant));
     }
 
     /// <summary>Reads a string key of an attached Redis. The system's connection string must include <c>allow=get</c>.</summary>

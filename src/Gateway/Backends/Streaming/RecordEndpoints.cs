@@ -51,10 +51,13 @@ internal static class RecordEndpoints
         var topic = routes.MapGroup(Routes.Systems + "/{name}/records/{topic}").WithTags("Systems").NeedsObject("topic");
         topic.MapOperation(HttpMethods.Post, "", ProduceRecords, [.. Problems, .. IdempotentWrite.Problems])
             .WithMetadata(WriteHeaders.IdempotencyKeyDoc, ReasonHeader.Doc, new ChangesBesideTheLog())
-            .WithMetadata(new RejectsFences());
+            .WithMetadata(new RejectsFences())
+            .AcceptsBack(typeof(SystemRecord), typeof(SystemEntry));
         topic.MapOperation(HttpMethods.Post, "/consume", ConsumeRecords, GroupProblems)
             .WithMetadata(StoredResponse.WithoutBody);
-        topic.MapOperation(HttpMethods.Post, "/ack", AckRecords, [.. GroupProblems, QueueProblems.StaleReceipt]).WithMetadata(new ChangesBesideTheLog());
+        topic.MapOperation(HttpMethods.Post, "/ack", AckRecords, [.. GroupProblems, QueueProblems.StaleReceipt])
+            .WithMetadata(new ChangesBesideTheLog())
+            .AcceptsBack(typeof(ConsumedRecords));
         topic.MapOperation(HttpMethods.Get, "/tail", TailRecords, Problems).WithMetadata(TailDocs);
     }
 

@@ -38,7 +38,6 @@ internal static class SystemEndpoints
             ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SystemProblems.NotFound);
         kept.MapCommand(HttpMethods.Put, Routes.Systems + "/{name}", PutSystem,
                 SystemProblems.Unavailable, ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
-            .Ignores(DryRunQuery.FormerlyIgnored)
             .WithMetadata(new HasSecrets(WithoutSecrets), ValidateOnly);
         kept.MapCommand(HttpMethods.Delete, Routes.Systems + "/{name}", DeleteSystem, ApiProblems.RevisionMismatch);
     }

@@ -18,10 +18,9 @@ internal static class MotionEndpoints
 
         var votes = group.MapGroup(Routes.Motions).Needs(AccessAreas.Members, AccessLevels.Manage, byName: false).CatchesUp();
         MotionSettings.KeepBody(votes.MapCommand(HttpMethods.Post, "", ProposeMotion, QuorumGuard.Unsafe))
-            .Ignores("source").AcceptsBack(typeof(PolicySpec), typeof(ConsortiumMemberView), typeof(ClusterLinkView))
+            .AcceptsBack(typeof(PolicySpec), typeof(ConsortiumMemberView), typeof(ClusterLinkView))
             .AcceptsBack(typeof(DoubleSigningView), typeof(SlashingView));
-        votes.MapCommand(HttpMethods.Post, "/{id}/vote", VoteOnMotion, ConsortiumProblems.MotionNotFound, QuorumGuard.Unsafe)
-            .Ignores("force forMs source validFor waitFor");
+        votes.MapCommand(HttpMethods.Post, "/{id}/vote", VoteOnMotion, ConsortiumProblems.MotionNotFound, QuorumGuard.Unsafe);
     }
 
     /// <summary>Lists the policies, ordered by area and prefix. The longest matching prefix applies. Without a policy, every member may write.</summary>

@@ -12,8 +12,7 @@ internal static class StakeEndpoints
         var group = routes.MapGroup("").WithTags(ConsortiumEndpoints.Tag).Needs(AccessAreas.Cluster, byName: false);
         group.MapQuery(Routes.Stake, GetStake, ConsortiumRoutes.Needed, StakeProblems.Needed);
 
-        var writes = group.MapGroup("").Needs(AccessAreas.Members, AccessLevels.Manage, byName: false).CatchesUp()
-            .Ignores("force forMs source validFor waitFor");
+        var writes = group.MapGroup("").Needs(AccessAreas.Members, AccessLevels.Manage, byName: false).CatchesUp();
         writes.MapCommand(
             HttpMethods.Post, Routes.StakeBond, BondStake, StakeProblems.Needed, ApiProblems.InsufficientFunds, ApiProblems.LimitReached, QuorumGuard.Unsafe);
         writes.MapCommand(HttpMethods.Post, Routes.StakeUnbond, UnbondStake, StakeProblems.Needed, ApiProblems.InsufficientFunds, QuorumGuard.Unsafe);

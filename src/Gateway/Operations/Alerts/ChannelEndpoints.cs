@@ -13,9 +13,6 @@ internal static class ChannelEndpoints
     private const int MaxChannels = 64;
     private const int MaxAddressBytes = 4096;
 
-    /// <summary>Names that resemble <c>errorTexts</c>, and that earlier versions ignored.</summary>
-    private const string FormerlyIgnored = "error errors text texts";
-
     public static void Map(IEndpointRouteBuilder routes)
     {
         var channels = routes.MapGroup("").WithTags("Alerts").Needs(AccessAreas.Cluster, byName: false);
@@ -26,16 +23,11 @@ internal static class ChannelEndpoints
         // An address makes the gateway connect to any host, and send it the names of all alerting objects.
         var stored = channels.MapGroup("").Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false);
         stored.MapOperation(HttpMethods.Post, Routes.TestNewChannel, TestNewAlertChannel, ApiProblems.InvalidArgument)
-            .Ignores(FormerlyIgnored)
-            .WithMetadata(new HasSecrets())
-            .AcceptsBack(typeof(HealthProblem));
+            .WithMetadata(new HasSecrets());
         stored.MapCommand(HttpMethods.Put, Routes.AlertChannels + "/{name}", PutAlertChannel,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .KeepsOmitted(ChannelStore.Stored, cluster: services => services.GetRequiredService<ChannelStore>().Cluster)
-            .Ignores(DryRunQuery.FormerlyIgnored)
-            .Ignores(FormerlyIgnored)
-            .WithMetadata(new HasSecrets())
-            .AcceptsBack(typeof(HealthProblem));
+            .WithMetadata(new HasSecrets());
         stored.MapCommand(HttpMethods.Delete, Routes.AlertChannels + "/{name}", DeleteAlertChannel,
             ApiProblems.RevisionMismatch);
     }

@@ -35,10 +35,7 @@ internal static class RuleEndpoints
         managed.MapCommand(HttpMethods.Put, Routes.AlertRules + "/{name}", PutAlertRule,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .KeepsOmitted((cluster, segment) =>
-                new(RuleBook.Written.Find(cluster, segment("name"))?.Revision ?? 0, Settings: null))
-            .Ignores(DryRunQuery.FormerlyIgnored, "keepMs")
-            .Rejects("overrides")
-            .AcceptsBack(typeof(HealthProblem));
+                new(RuleBook.Written.Find(cluster, segment("name"))?.Revision ?? 0, Settings: null));
         managed.MapCommand(
             HttpMethods.Delete, Routes.AlertRules + "/{name}", DeleteAlertRule, ApiProblems.RevisionMismatch);
         OverrideEndpoints.Map(managed);

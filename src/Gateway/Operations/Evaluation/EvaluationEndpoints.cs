@@ -37,7 +37,8 @@ internal static class EvaluationEndpoints
         "`true` returns one row for each Kafka topic instead of its partitions.") { Type = JsonSchemaType.Boolean };
 
     private static readonly ParameterDoc ExpandDoc = new("expandedTopic", ParameterLocation.Query,
-        "With `collapseTopics`, the id of a topic's row. Its partitions are listed after it.");
+        "With `collapseTopics`, the id of a topic's row. Its partitions are listed after it.")
+    { IsRepeatable = true };
 
     private static readonly ParameterDoc FacetDoc = new("facet", ParameterLocation.Query,
         $"{ClosedSet.Describe(SystemFacets.All)}: the list to summarize. Default `{SystemFacets.Members}`.");
@@ -53,12 +54,12 @@ internal static class EvaluationEndpoints
         Map(Routes.SystemRows(SystemFacets.Members), ListSystemMembers, IdDoc, AccessAreas.Cluster);
         Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc,
             AccessAreas.Cluster, AccessAreas.Elections)
-            .WithMetadata(CollapseDoc, ExpandDoc).Ignores("topic topics");
+            .WithMetadata(CollapseDoc, ExpandDoc);
         Map(Routes.SystemRows(SystemFacets.Locks), ListSystemLocks, IdDoc, AccessAreas.Locks);
         Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues)
-            .WithMetadata(HasJobsDoc, DormantDoc).Ignores("format");
+            .WithMetadata(HasJobsDoc, DormantDoc);
         Map(Routes.SystemRows(SystemFacets.Lag), ListSystemLag, IdDoc, AccessAreas.Cluster)
-            .WithMetadata(DormantDoc).Ignores("format");
+            .WithMetadata(DormantDoc);
         Map(Routes.SystemRows(SystemFacets.Conflicts), ListSystemConflicts, IdDoc, AccessAreas.Documents);
 
         // A caller who may read only the cluster's own objects uses the same lists.

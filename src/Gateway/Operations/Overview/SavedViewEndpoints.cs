@@ -41,8 +41,7 @@ internal static class SavedViewEndpoints
         managed.MapCommand(HttpMethods.Put, Routes.SavedViews + "/{name}", PutSavedView,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .KeepsOmitted(
-                SavedViewStore.Stored, cluster: services => services.GetRequiredService<SavedViewStore>().Cluster)
-            .Ignores(DryRunQuery.FormerlyIgnored);
+                SavedViewStore.Stored, cluster: services => services.GetRequiredService<SavedViewStore>().Cluster);
         managed.MapCommand(HttpMethods.Delete, Routes.SavedViews + "/{name}", DeleteSavedView,
             InUse, ApiProblems.RevisionMismatch);
     }

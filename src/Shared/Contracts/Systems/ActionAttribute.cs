@@ -159,9 +159,6 @@ internal sealed class ActionAttribute(ActionObject about) : AllowAttribute
     /// <summary>The optional members.</summary>
     public string Accepts { get; set; } = "";
 
-    /// <summary>The members that a release accepted without reading them. A new action has none.</summary>
-    public string Ignores { get; set; } = "";
-
     /// <summary>The members that the audit log adds to the path of the changed object.</summary>
     public string Audits { get; set; } = "";
 

@@ -32,8 +32,6 @@ internal sealed class ActionInfo(string name, ActionAttribute declared)
     /// <summary>All members that the action reads.</summary>
     public string[] Members { get; } = Words($"{declared.Requires} {declared.RequiresAny} {declared.Accepts}");
 
-    public string[] Ignored { get; } = Words(declared.Ignores);
-
     public string[] Audited { get; } = Words(declared.Audits);
 
     public string[] States { get; } = Words(declared.States);

@@ -9,9 +9,6 @@ public static class SystemActions
 {
     private const ContentDestination Nowhere = ContentDestination.None;
 
-    /// <summary>The actions of version 0.2.0 accepted all members that existed then.</summary>
-    private const string FirstMembers = "topic to partition count key value jobName";
-
     private const string JobSelectors = "jobs errorGroup all";
     private const string JobFilters = "state text reportsCount";
     private const string AuditedSelection = "errorGroup all state text";
@@ -20,59 +17,59 @@ public static class SystemActions
 
     /// <summary>Moves a Kafka consumer group that has no members, or the group of a Redis stream.</summary>
     [Action(ActionObject.ConsumerGroup, Redis = RepairStreams, Kafka = RepairGroups,
-        Requires = "topic to", Accepts = "partition newGroup", Ignores = FirstMembers, Audits = "to partition",
+        Requires = "topic to", Accepts = "partition newGroup", Audits = "to partition",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys,
         Repairs = RepairCondition.KafkaLag, IsInRowPanel = true)]
     public const string ResetOffsets = "reset-offsets";
 
     /// <summary>Of Redis, while its owner is the one of the preview.</summary>
-    [Action(ActionObject.Lock, Redis = ReleaseLocks, Ignores = FirstMembers,
+    [Action(ActionObject.Lock, Redis = ReleaseLocks,
         Shows = Payloads, MovesTo = Nowhere, Effect = Destroys,
         Repairs = RepairCondition.HeldLock, IsInRowPanel = true)]
     public const string ReleaseLock = "release-lock";
 
     /// <summary>Dead letters from one topic, stream or list into another.</summary>
     [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = RepairGroups,
-        Requires = "to", Accepts = "count keepSource filter strict", Ignores = FirstMembers,
+        Requires = "to", Accepts = "count keepSource filter strict",
         Audits = "count keepSource filter",
         Shows = Names, MovesTo = ContentDestination.Queue, Effect = Destroys,
         Repairs = RepairCondition.Backlog, IsInRowPanel = true)]
     public const string Replay = "replay";
 
     [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = ServeRecords,
-        Requires = "value", Accepts = "key partition strict", Ignores = FirstMembers,
+        Requires = "value", Accepts = "key partition strict",
         Shows = Payloads, MovesTo = Nowhere, Effect = Appends, IsInRowPanel = true)]
     public const string Publish = "publish";
 
     /// <summary>A primary that Sentinel watches.</summary>
-    [Action(ActionObject.Primary, Redis = FailOver, Ignores = FirstMembers,
+    [Action(ActionObject.Primary, Redis = FailOver,
         Shows = Names, MovesTo = Nowhere, Effect = Destroys, Verb = "failOver", IsInRowPanel = true)]
     public const string Failover = "failover";
 
     /// <summary>Creates a Kafka topic.</summary>
     [Action(ActionObject.Topic, Kafka = ChangeTopics,
-        Accepts = "partitions replicationFactor retentionMs retentionBytes settings", Ignores = "jobName",
+        Accepts = "partitions replicationFactor retentionMs retentionBytes settings",
         Shows = Names, MovesTo = Nowhere, Effect = Creates)]
     public const string CreateTopic = "create-topic";
 
     /// <summary>Raises the number of partitions of a Kafka topic.</summary>
-    [Action(ActionObject.Topic, Kafka = ChangeTopics, Requires = "partitions", Ignores = "jobName",
+    [Action(ActionObject.Topic, Kafka = ChangeTopics, Requires = "partitions",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string AddPartitions = "add-partitions";
 
     /// <summary>Changes how long, or up to what size, a Kafka topic keeps records.</summary>
-    [Action(ActionObject.Topic, Kafka = ChangeTopics, RequiresAny = "retentionMs retentionBytes", Ignores = "jobName",
+    [Action(ActionObject.Topic, Kafka = ChangeTopics, RequiresAny = "retentionMs retentionBytes",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string SetRetention = "set-retention";
 
     /// <summary>Deletes a Kafka consumer group that has no members, with its offsets.</summary>
-    [Action(ActionObject.ConsumerGroup, Kafka = DeleteGroups, Ignores = "jobName",
+    [Action(ActionObject.ConsumerGroup, Kafka = DeleteGroups,
         Shows = Names, MovesTo = Nowhere, Effect = Destroys, CleansUp = "group")]
     public const string DeleteGroup = "delete-group";
 
     /// <summary>Makes failed jobs of a library's queue ready again.</summary>
     [Action(ActionObject.JobQueue, Redis = RepairJobs,
-        RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
+        RequiresAny = JobSelectors, Accepts = FailureFilters, Audits = AuditedFailures,
         Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes,
         Repairs = RepairCondition.FailedJobs, RepairsFailing = JobStates.Retrying, ExpectedIn = JobStates.Failed,
         CleansUp = "failed")]
@@ -80,21 +77,21 @@ public static class SystemActions
 
     /// <summary>Makes delayed jobs ready now.</summary>
     [Action(ActionObject.JobQueue, Redis = RepairJobs,
-        RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
+        RequiresAny = JobSelectors, Accepts = FailureFilters, Audits = AuditedFailures,
         Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes, ExpectedIn = JobStates.Delayed,
         RepairsFailing = JobStates.Delayed)]
     public const string RunJobs = "run-jobs";
 
     [Action(ActionObject.JobQueue, Redis = ChangeJobs,
-        RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
+        RequiresAny = JobSelectors, Accepts = FailureFilters, Audits = AuditedFailures,
         Shows = Names, MovesTo = Nowhere, Effect = Destroys, ExpectedIn = "*", HasDownload = true,
         CleansUp = "failed ready")]
     public const string DeleteJobs = "delete-jobs";
 
-    [Action(ActionObject.JobQueue, Redis = RepairJobs, Ignores = "jobName", Shows = Names, MovesTo = Nowhere, Effect = Changes)]
+    [Action(ActionObject.JobQueue, Redis = RepairJobs, Shows = Names, MovesTo = Nowhere, Effect = Changes)]
     public const string PauseQueue = "pause-queue";
 
-    [Action(ActionObject.JobQueue, Redis = RepairJobs, Ignores = "jobName",
+    [Action(ActionObject.JobQueue, Redis = RepairJobs,
         Shows = Names, MovesTo = Nowhere, Effect = Changes, Repairs = RepairCondition.PausedQueue)]
     public const string ResumeQueue = "resume-queue";
 
@@ -114,44 +111,44 @@ public static class SystemActions
     public const string EditJob = "edit-job";
 
     /// <summary>Changes a Redis string, or one element of a collection.</summary>
-    [Action(ActionObject.Key, Redis = ChangeKeys, Accepts = "key version element value encoding score remove", Ignores = "jobName",
+    [Action(ActionObject.Key, Redis = ChangeKeys, Accepts = "key version element value encoding score remove",
         Shows = Payloads, MovesTo = Nowhere, Effect = Destroys)]
     public const string EditKey = "edit-key";
 
     /// <summary>Sets or removes the expiry of a Redis key.</summary>
-    [Action(ActionObject.Key, Redis = ChangeKeys, RequiresAny = "ttlMs remove", Accepts = "key version", Ignores = "jobName",
+    [Action(ActionObject.Key, Redis = ChangeKeys, RequiresAny = "ttlMs remove", Accepts = "key version",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys, Verb = "setKeyExpiry")]
     public const string ExpireKey = "expire-key";
 
-    [Action(ActionObject.Key, Redis = ChangeKeys, Accepts = "key version", Ignores = "jobName",
+    [Action(ActionObject.Key, Redis = ChangeKeys, Accepts = "key version",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string DeleteKey = "delete-key";
 
     /// <summary>Moves pending entries of a stream's group to another consumer.</summary>
     [Action(ActionObject.PendingEntries, Redis = RepairStreams,
-        Requires = "group to", RequiresAny = "ids count", Accepts = "consumer", Ignores = "jobName", Audits = "to count consumer",
+        Requires = "group to", RequiresAny = "ids count", Accepts = "consumer", Audits = "to count consumer",
         Shows = Names, MovesTo = Nowhere, Effect = Changes, Repairs = RepairCondition.PendingEntries)]
     public const string ClaimEntries = "claim-entries";
 
     /// <summary>Acknowledges pending entries of a stream's group.</summary>
     [Action(ActionObject.PendingEntries, Redis = RepairStreams,
-        Requires = "group", RequiresAny = "ids count", Accepts = "consumer", Ignores = "jobName", Audits = "count consumer",
+        Requires = "group", RequiresAny = "ids count", Accepts = "consumer", Audits = "count consumer",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys, Repairs = RepairCondition.PendingEntries, Verb = "acknowledgeEntries")]
     public const string AckEntries = "ack-entries";
 
     /// <summary>Deletes the offsets of a Kafka consumer group in one topic.</summary>
-    [Action(ActionObject.ConsumerGroup, Kafka = DeleteGroups, Requires = "topic", Ignores = "jobName",
+    [Action(ActionObject.ConsumerGroup, Kafka = DeleteGroups, Requires = "topic",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string DeleteOffsets = "delete-offsets";
 
     /// <summary>Creates a Redis key that does not exist.</summary>
     [Action(ActionObject.Key, Redis = ChangeKeys,
-        Requires = "keyType", Accepts = "key element value encoding score ttlMs", Ignores = "jobName",
+        Requires = "keyType", Accepts = "key element value encoding score ttlMs",
         Shows = Payloads, MovesTo = Nowhere, Effect = Creates)]
     public const string CreateKey = "create-key";
 
     /// <summary>Gives a Redis key a name that is not in use.</summary>
-    [Action(ActionObject.Key, Redis = ChangeKeys, Requires = "to", Accepts = "key version", Ignores = "jobName", Audits = "to",
+    [Action(ActionObject.Key, Redis = ChangeKeys, Requires = "to", Accepts = "key version", Audits = "to",
         Shows = Names, MovesTo = ContentDestination.Key, Effect = Changes)]
     public const string RenameKey = "rename-key";
 

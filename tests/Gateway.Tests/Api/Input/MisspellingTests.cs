@@ -1,8 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Microsoft.AspNetCore.Routing;
-using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Tests.Api.OpenApi;
 
 namespace Quorate.Gateway.Tests.Api.Input;
@@ -25,8 +23,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         var tried = 0;
         foreach (var (operation, place) in Operations.SelectMany(ObjectsOf, (operation, place) => (operation, place)))
         {
-            var returned = Document.Operations.Where(other => other.Path == operation.Path).SelectMany(ResponseMembersOf).ToArray();
-            foreach (var (member, wrong) in Misspell(operation, [.. place.Members.Keys], except: returned, place.Path))
+            foreach (var (member, wrong) in Misspell([.. place.Members.Keys]))
             {
                 var answer = await SendAsync(operation, "", place.Wrap($"\"{wrong}\":1"));
                 ExpectSuggestion(operation, answer, place.Path + wrong, member);
@@ -45,7 +42,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         var tried = 0;
         foreach (var operation in Operations)
         {
-            foreach (var (parameter, wrong) in Misspell(operation, ParametersOf(operation), except: []))
+            foreach (var (parameter, wrong) in Misspell(ParametersOf(operation)))
             {
                 ExpectSuggestion(operation, await SendAsync(operation, $"?{wrong}=1", BodyOf(operation) is null ? null : "{}"), wrong, parameter);
                 tried++;
@@ -75,91 +72,12 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         AssertNoFailures();
     }
 
-    [Fact]
-    [Trait("Category", "Slow")]
-    public async Task EveryWrite_WithADryRunThatItWouldIgnore_IsRejected()
-    {
-        foreach (var operation in Operations.Where(operation => operation.Method != "GET"))
-        {
-            if (!ParametersOf(operation).Contains("dryRun"))
-            {
-                var inQuery = await SendAsync(operation, "?dryRun=true", BodyOf(operation) is null ? null : "{}");
-                Expect(FieldOf(inQuery) == "dryRun", operation, "?dryRun", inQuery);
-            }
-
-            if (BodyOf(operation) is not null || !operation.Json.TryGetProperty("requestBody", out _))
-            {
-                var inBody = await SendAsync(operation, "", """{"dryRun":true}""");
-                Expect(FieldOf(inBody) == "dryRun", operation, "dryRun", inBody);
-            }
-        }
-
-        AssertNoFailures();
-    }
-
-    [Fact]
-    public async Task EveryFilterOfAnyOperation_OnAnOperationWithoutIt_IsRejected()
-    {
-        string[] notFilters =
-        [
-            "interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record", "local",
-
-            // This selects only the form of a stream's event ids.
-            "eventIds",
-
-            // This only lets an export or a replay omit lost records.
-            "partial",
-
-            // These only shorten the lists within a lock or election.
-            "maxWaiters", "maxHolders",
-
-            // These select only the jobs of an attached system. Callers of 0.3.0 may send the last two to other operations.
-            "errorGroup", "failedSince", "groupBy", "queue",
-
-            // This selects only the queues of attached systems.
-            "hasJobs",
-
-            // This selects only the contents of the overview.
-            "view",
-
-            // This selects only rows of queues and lag. Callers of 0.6.0 may send it to other operations.
-            "dormant",
-
-            // This selects only runs. Callers of 0.8.0 may send it to other operations.
-            "workflow",
-
-            // These only arrange the rows of leaders. Callers of 0.6.0 may send them to other operations.
-            "collapseTopics", "expandedTopic",
-
-            // These select only the keys and pending entries of an attached system.
-            "type", "delimiter", "element", "consumer",
-
-            // These select only the schema of a subject.
-            "version", "message",
-
-            // These select only the records of a tail. Callers of 0.2.0 may send them to other operations.
-            "header", "field", "partition", "newest", "encoding",
-
-            // These decode and select only Kafka's records. Callers of 0.8.0 may send them to other operations.
-            "keyType", "valueType", "value",
-        ];
-        var deletion = Operations.Single(operation => operation.Name == "DELETE /api/v1/queues/{name}");
-        foreach (var filter in Operations.SelectMany(ParametersOf).Distinct().Except(notFilters))
-        {
-            var answer = await SendAsync(deletion, $"?{filter}=1", null);
-            Expect(FieldOf(answer) == filter, deletion, filter, answer);
-        }
-
-        AssertNoFailures();
-    }
-
     private static IEnumerable<string> MisspellingsOf(string name)
     {
         yield return Capital().Replace(name, "_$0").ToLowerInvariant();
         yield return Capital().Replace(name, "-$0");
         yield return name.EndsWith('s') ? name[..^1] : name + "s";
         yield return name.EndsWith("Ms", StringComparison.Ordinal) ? name[..^2] : name;
-        yield return name.EndsWith("Ms", StringComparison.Ordinal) ? name[..^2] + "Seconds" : name + "Setting";
         yield return $"{name[1]}{name[0]}{name[2..]}";
         yield return name.Insert(1, "z");
         if (name.Length >= 5)
@@ -174,25 +92,21 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         }
     }
 
-    private static string[] ParametersOf(DescribedOperation operation) => !operation.Json.TryGetProperty("parameters", out var parameters) ? [] :
-    [
-        .. from parameter in parameters.EnumerateArray().Select(Document.Resolve)
-           where parameter.GetProperty("in").GetString() == "query"
-           select parameter.GetProperty("name").GetString()!,
-    ];
+    private static IEnumerable<JsonElement> QueryOf(DescribedOperation operation) =>
+        operation.Json.TryGetProperty("parameters", out var parameters)
+            ? parameters.EnumerateArray().Select(Document.Resolve).Where(each => each.GetProperty("in").GetString() == "query")
+            : [];
+
+    private static string[] ParametersOf(DescribedOperation operation) =>
+        [.. QueryOf(operation).Select(parameter => parameter.GetProperty("name").GetString()!)];
+
+    private static string PathOf(DescribedOperation operation) =>
+        PathParameter().Replace(operation.Path, parameter => parameter.Value == "{region}" ? "local" : "999999");
 
     private static JsonElement? BodyOf(DescribedOperation operation) => Document.Part(operation.Json, "requestBody") is { } body ? JsonSchemaOf(body) : null;
 
     private static JsonElement? JsonSchemaOf(JsonElement message) =>
         Document.Part(message, "content") is { } content && content.TryGetProperty("application/json", out var json) ? Document.Part(json, "schema") : null;
-
-    private static IEnumerable<string> ResponseMembersOf(DescribedOperation operation) =>
-        from response in operation.Json.GetProperty("responses").EnumerateObject()
-        let schema = JsonSchemaOf(response.Value)
-        where schema is not null
-        from place in ObjectsIn(schema.Value, "", "", "")
-        from name in place.Members.Keys
-        select name;
 
     private static IEnumerable<Place> ObjectsOf(DescribedOperation operation) => BodyOf(operation) is { } body ? ObjectsIn(body, "", "", "") : [];
 
@@ -215,10 +129,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         }
 
         var members = properties.EnumerateObject().ToDictionary(member => member.Name, member => member.Value);
-        var place = new Place(path == "" ? "" : path + ".", members, before + "{", "}" + after)
-        {
-            Required = schema.TryGetProperty("required", out var required) ? [.. required.EnumerateArray().Select(name => name.GetString()!)] : [],
-        };
+        var place = new Place(path == "" ? "" : path + ".", members, before + "{", "}" + after);
         return members.SelectMany(member => ObjectsIn(member.Value, place.Path + member.Key, $"{place.Before}\"{member.Key}\":", place.After)).Prepend(place);
     }
 
@@ -231,24 +142,14 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     [GeneratedRegex(@"\{\w+\}")]
     private static partial Regex PathParameter();
 
-    /// <summary>Omits the names that a route ignores because a release did. InputVerdictTests covers them.</summary>
-    private IEnumerable<(string Name, string Wrong)> Misspell(DescribedOperation operation, string[] names, string[] except,
-        string path = "")
-    {
-        var endpoint = cluster.Service<EndpointDataSource>().Endpoints
-            .First(each => each.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName == IdOf(operation));
-        var declared = new DeclaredInput(endpoint.Metadata);
-        return from name in names
-               from wrong in MisspellingsOf(name).Distinct()
-               where !names.Concat(except).Contains(wrong, StringComparer.OrdinalIgnoreCase) && !declared.Ignores(path + wrong)
-               select (name, wrong);
-    }
+    private static IEnumerable<(string Name, string Wrong)> Misspell(string[] names) =>
+        from name in names
+        from wrong in MisspellingsOf(name).Distinct()
+        where !names.Contains(wrong, StringComparer.OrdinalIgnoreCase)
+        select (name, wrong);
 
-    private Task<Answer> SendAsync(DescribedOperation operation, string query, string? body)
-    {
-        var path = PathParameter().Replace(operation.Path, parameter => parameter.Value == "{region}" ? "local" : "999999");
-        return cluster.Api.SendAsync(new HttpMethod(operation.Method), path + query, body is null ? null : ApiClient.Json(body));
-    }
+    private Task<Answer> SendAsync(DescribedOperation operation, string query, string? body) => cluster.Api.SendAsync(
+        new HttpMethod(operation.Method), PathOf(operation) + query, body is null ? null : ApiClient.Json(body));
 
     private void ExpectSuggestion(DescribedOperation operation, Answer answer, string field, string meant) =>
         Expect(FieldOf(answer) == field && answer.Text.Contains($"Did you mean '{meant}'?", StringComparison.Ordinal), operation, field, answer);
@@ -266,8 +167,6 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     /// <summary>An object of a request body, with the JSON text that surrounds its members.</summary>
     private sealed record Place(string Path, Dictionary<string, JsonElement> Members, string Before, string After)
     {
-        public required string[] Required { get; init; }
-
         public string Wrap(string member) => Before + member + After;
     }
 }

@@ -2,10 +2,6 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Routing;
-using Microsoft.Extensions.DependencyInjection;
-using Quorate.Client;
 using Quorate.Gateway.Api.Input;
 
 namespace Quorate.Gateway.Tests.Api.Input;
@@ -13,9 +9,7 @@ namespace Quorate.Gateway.Tests.Api.Input;
 [Collection(ClusterCollection.Name)]
 public sealed class UnknownInputTests(ClusterFixture cluster)
 {
-    private const string Unsupported = "not supported here";
-
-    private static readonly (string, string) Strict = ("Prefer", "handling=strict");
+    private const string Unsupported = "Unknown ";
 
     private readonly string _name = $"input-{Guid.NewGuid():N}";
 
@@ -36,44 +30,45 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("POST batch", """{"operations":[{"op":"put","colection":"c","key":"k","value":1}]}""", "operations[0].colection", "mean 'collection'")]
     [InlineData("POST batch", """{"operations":[{"op":"put","collection":"c","key":"k","value":1,"ttlMs":5}]}""", "operations[0].ttlMs", Unsupported)]
     [InlineData("POST proposals", """{"subject":"s","voters":[],"change":{"then":[{"op":"put","ttl":5}]}}""", "change.then[0].ttl", "mean 'ttlMs'")]
-    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","dependsOn":["a"]}]}""", "steps[1].dependsOn", "mean 'after'")]
-    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","needs":["a"]}]}""", "steps[1].needs", "mean 'after'")]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","dependsOn":["a"]}]}""", "steps[1].dependsOn", Unsupported)]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","needs":["a"]}]}""", "steps[1].needs", Unsupported)]
     [InlineData("POST queues/q/purge", """{"state":"ready","ids":[1]}""", "ids", Unsupported)]
     [InlineData("POST queues/q/purge", """{"state":"ready","olderThanMs":5}""", "olderThanMs", Unsupported)]
     [InlineData("DELETE queues/q?dryRun=true", null, "dryRun", Unsupported)]
     [InlineData("POST queues/q/purge?dry-run", """{"state":"ready"}""", "dry-run", "mean 'dryRun'")]
     [InlineData("POST queues/q/purge?max=1", """{"state":"ready"}""", "max", "mean the body member 'max'")]
     [InlineData("POST conflicts:resolve", """{"strategy":"Fork","dryRun":true}""", "dryRun", "mean the query parameter 'dryRun'")]
-    [InlineData("PUT queues/q", """{"maxAttempts":3}""", "maxAttempts", "mean 'maxDeliveries'")]
+    [InlineData("PUT queues/q", """{"maxAttempts":3}""", "maxAttempts", Unsupported)]
     [InlineData("POST queues/q/messages", """{"messages":[{"body":1,"delay":5}]}""", "messages[0].delay", "mean 'delayMs'")]
     [InlineData("POST queues/q/messages", """{"messages":[{"body":1}],"delayMs":5}""", "delayMs", "mean 'messages[].delayMs'")]
     [InlineData("PUT kv/k", """{"value":1,"ttl":5}""", "ttl", "mean 'ttlMs'")]
     [InlineData("PUT kv/k", """{"value":1,"t\u0074l":5}""", "ttl", "mean 'ttlMs'")]
     [InlineData("PUT kv/k", """{"value":1,"SessionId":"1"}""", "SessionId", "mean 'sessionId'")]
-    [InlineData("PUT kv/k", """{"value":1,"ifRevision":5}""", "ifRevision", "mean the header 'If-Match'")]
-    [InlineData("PUT kv/k", """{"value":1,"fencingToken":5}""", "fencingToken", "mean the header 'X-Fencing'")]
-    [InlineData("PUT kv/k", """{"\ud800":0,"value":1,"ttl":5}""", "ttl", "mean 'ttlMs'")]
-    [InlineData("DELETE kv/k", """{"ifRevision":5}""", "ifRevision", "mean the header 'If-Match'")]
+    [InlineData("PUT kv/k", """{"value":1,"ifRevision":5}""", "ifRevision", Unsupported)]
+    [InlineData("PUT kv/k", """{"value":1,"fencingToken":5}""", "fencingToken", Unsupported)]
+    [InlineData("PUT kv/k", """{"\ud800":0,"value":1}""", "\\ud800", Unsupported)]
+    [InlineData("PUT kv/k", """{"value":1,"ifMatch":5}""", "ifMatch", "mean the header 'If-Match'")]
+    [InlineData("DELETE kv/k", """{"ifRevision":5}""", "ifRevision", Unsupported)]
     [InlineData("DELETE kv/k?prefix=true", null, "prefix", Unsupported)]
-    [InlineData("GET kv?pageSize=5", null, "pageSize", "mean 'limit'")]
+    [InlineData("GET kv?pageSize=5", null, "pageSize", Unsupported)]
     [InlineData("GET sessions?prefix=a", null, "prefix", Unsupported)]
     [InlineData("GET access/roles?offset=1", null, "offset", Unsupported)]
-    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","waitFor":["a"]}]}""", "steps[1].waitFor", "mean 'after'")]
-    [InlineData("PUT workflows/w", """{"steps":[{"name":"deploy","approvers":["a"]}]}""", "steps[0].approvers", "mean 'voters'")]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","waitFor":["a"]}]}""", "steps[1].waitFor", Unsupported)]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"deploy","approvers":["a"]}]}""", "steps[0].approvers", Unsupported)]
     [InlineData("PUT workflows/w", """{"steps":[{"name":"deploy","condition":"approved"}]}""", "steps[0].condition", Unsupported)]
-    [InlineData("PUT workflows/w?validate=true", """{"steps":[{"name":"a"}]}""", "validate", "mean 'dryRun'")]
+    [InlineData("PUT workflows/w?validate=true", """{"steps":[{"name":"a"}]}""", "validate", Unsupported)]
     [InlineData("DELETE queues/q?onlyIfEmpty=true", null, "onlyIfEmpty", Unsupported)]
-    [InlineData("PUT kv/k", """{"value":1,"leaseId":5}""", "leaseId", "mean 'sessionId'")]
+    [InlineData("PUT kv/k", """{"value":1,"leaseId":5}""", "leaseId", Unsupported)]
     [InlineData("POST procedures/p/call", """{"arguments":{"item":"lamp"}}""", "arguments", "mean 'args'")]
-    [InlineData("POST procedures/p/dry-run", """{"input":{"item":"lamp"}}""", "input", "mean 'args'")]
-    [InlineData("POST limits/l/acquire", """{"tokens":5}""", "tokens", "mean 'permits'")]
-    [InlineData("PUT alerts/rules/no_quorum", """{"threshold":5}""", "threshold", "mean 'expression'")]
-    [InlineData("POST queues/q/messages", """{"messages":[{"id":1,"body":1,"visibleAt":"2030-01-01T00:00:00Z"}]}""", "messages[0].visibleAt", "mean 'delayMs'")]
+    [InlineData("POST procedures/p/dry-run", """{"input":{"item":"lamp"}}""", "input", Unsupported)]
+    [InlineData("POST limits/l/acquire", """{"tokens":5}""", "tokens", Unsupported)]
+    [InlineData("PUT alerts/rules/no_quorum", """{"threshold":5}""", "threshold", Unsupported)]
+    [InlineData("POST queues/q/messages", """{"messages":[{"body":1,"visibleAt":"2030-01-01T00:00:00Z"}]}""", "messages[0].visibleAt", Unsupported)]
     [InlineData("POST batch", """{"operations":[{"op":"put","key":"k","value":1,"collectionName":"c"}]}""", "operations[0].collectionName", "collection'")]
     [InlineData("PUT kv/k", """{"value":1,"vaule":2}""", "vaule", "mean 'value'")]
-    [InlineData("PUT kv/k", """{"value":1,"previousValue":2}""", "previousValue", "mean 'value'")]
+    [InlineData("PUT kv/k", """{"value":1,"previousValue":2}""", "previousValue", Unsupported)]
     [InlineData("PUT kv/k", """{"value":1,"ttlMs":5,"ttlUnit":"s"}""", "ttlUnit", "mean 'ttlMs'")]
-    public async Task NearMiss_IsRejectedByName(string request, string? body, string field, string hint)
+    public async Task UnknownName_IsRejectedByName_WithTheNearestKnownOne(string request, string? body, string field, string hint)
     {
         var answer = await SendAsync(request, body);
 
@@ -81,7 +76,7 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task NearMiss_ChangesNothing()
+    public async Task UnknownName_ChangesNothing()
     {
         (await SendAsync("PUT queues/*", "{}")).Ok();
         (await SendAsync("POST queues/*/messages", """{"messages":[{"body":1},{"body":2}]}""")).Ok();
@@ -93,13 +88,13 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task NearMiss_InUtf16_IsRejected()
+    public async Task Body_InUtf16_IsRejected()
     {
         var body = new StringContent("""{"owner":"me","ttl":5}""", Encoding.Unicode, "application/json");
 
         var answer = await cluster.Api.SendAsync(HttpMethod.Post, $"{Routes.Lock(_name)}/acquire", body);
 
-        answer.Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "ttl");
+        Assert.Contains("UTF-8", answer.Ok(HttpStatusCode.UnsupportedMediaType).Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -109,50 +104,49 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("POST batch", """{"operations":[{"op":"enqueue","queue":"*","messages":[{"body":{"delay":1},"headers":{"delay":"1"}}]}]}""")]
     [InlineData("GET kv?PREFIX=*&Limit=1", null)]
     [InlineData("GET access/roles?region=eu", null)]
-    public async Task UsersValuesAndHonouredSpellings_PassStrictHandling(string request, string? body) =>
-        Assert.Empty((await SendAsync(request, body, Strict)).Ok().Headers.Warning);
+    public async Task UsersValuesAndHonouredSpellings_AreAccepted(string request, string? body) =>
+        Assert.Empty((await SendAsync(request, body)).Ok().Headers.Warning);
 
     [Theory]
-    [InlineData("PUT kv/*", """{"value":1,"comment":"c","traceId":{"ttl":1}}""", "members: comment, traceId", "comment")]
-    [InlineData("PUT kv/*", """{"value":1,"dryRun":false}""", "members: dryRun", "dryRun")]
-    [InlineData("POST locks/*/acquire", """{"owner":"me","note":"n"}""", "members: note", "note")]
-    [InlineData("POST batch", """{"operations":[{"op":"delete","key":"*","value":1}]}""", "members: operations[0].value", "operations[0].value")]
-    [InlineData("PUT workflows/*", """{"steps":[{"name":"a","description":"d"}]}""", "members: steps[0].description", "steps[0].description")]
-    [InlineData("GET kv?_=17&limit=1", null, "query parameters: _", "_")]
-    [InlineData("GET access/roles?limit=100", null, "query parameters: limit", "limit")]
-    [InlineData("POST locks/*/acquire", """{"owner":"a","ownerHost":"h"}""", "members: ownerHost", "ownerHost")]
-    [InlineData("POST locks/*/acquire", """{"owner":"a","ownerTeam":"t","order":7,"waitReason":"r"}""", "members: ownerTeam, order, waitReason", "ownerTeam")]
-    [InlineData("PUT kv/*", """{"value":1,"ifRevision":null,"ifNotExists":false,"delayMs":0}""", "members: ifRevision, ifNotExists, delayMs", "ifRevision")]
-    [InlineData("POST txn", """{"then":[{"op":"put","key":"*","value":1,"ownerTeam":"t"}]}""", "members: then[0].ownerTeam", "then[0].ownerTeam")]
-    [InlineData("POST txn", """{"then":[{"op":"put","key":"*","value":1,"delta":0,"queue":"","messages":[],"pending":false}]}""",
-        "members: then[0].delta, then[0].queue, then[0].messages, then[0].pending", "then[0].delta")]
-    [InlineData("POST batch", """{"atomic":true,"operations":[{"op":"get","key":"*"}]}""", "members: atomic", "atomic")]
-    [InlineData("POST batch", """{"operations":[{"op":"add","counter":"*","delta":1,"ttlMs":5}]}""", "members: operations[0].ttlMs", "operations[0].ttlMs")]
-    [InlineData("PUT counters/*?ttlMs=5", """{"value":1}""", "query parameters: ttlMs", "ttlMs")]
-    [InlineData("POST events/*", """{"payload":1,"sessionId":"7"}""", "members: sessionId", "sessionId")]
-    [InlineData("PUT kv/*", """{"value":1,"expiresAt":"2031-01-01"}""", "members: expiresAt", "expiresAt")]
-    [InlineData("PUT kv/*", """{"value":1,"expiresAt":"9999-01-01T00:00:00Z"}""", "members: expiresAt", "expiresAt")]
-    [InlineData("PUT kv/*", """{"expiresAt":{"year":2031},"value":1}""", "members: expiresAt", "expiresAt")]
-    [InlineData("PUT cache/*", """{"expiresInMs":"soon","value":1}""", "members: expiresInMs", "expiresInMs")]
-    [InlineData("GET access/roles?offset=0", null, "query parameters: offset", "offset")]
-    public async Task OtherUnknownName_IsNamedInAWarning_AndRejectedByStrictHandling(string request, string? body, string ignored, string field)
-    {
-        var warning = Assert.Single((await SendAsync(request, body)).Ok().Headers.Warning);
-
-        Assert.Equal((299, $"\"Ignored {ignored}\""), (warning.Code, warning.Text));
-        (await SendAsync(request, body, Strict)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
-    }
-
-    [Theory]
-    [InlineData("heartbeat, Handling = \"strict\"; x=1", HttpStatusCode.BadRequest)]
-    [InlineData("handling=lenient, handling=strict", HttpStatusCode.OK)]
-    [InlineData("heartbeat", HttpStatusCode.OK)]
-    public async Task Prefer_IsReadAsAListOfPreferences(string prefer, HttpStatusCode status)
-    {
-        var answer = (await SendAsync("POST locks/*/acquire", """{"owner":"me","note":1}""", ("Prefer", prefer))).Ok(status);
-
-        Assert.Equal(status == HttpStatusCode.OK ? 1 : 0, answer.Headers.Warning.Count);
-    }
+    [InlineData("PUT kv/*", """{"value":1,"comment":"c","traceId":{"ttl":1}}""", "comment")]
+    [InlineData("PUT kv/*", """{"value":1,"dryRun":false}""", "dryRun")]
+    [InlineData("POST locks/*/acquire", """{"owner":"me","note":"n"}""", "note")]
+    [InlineData("POST batch", """{"operations":[{"op":"delete","key":"*","value":1}]}""", "operations[0].value")]
+    [InlineData("PUT workflows/*", """{"steps":[{"name":"a","description":"d"}]}""", "steps[0].description")]
+    [InlineData("GET kv?_=17&limit=1", null, "_")]
+    [InlineData("GET access/roles?limit=100", null, "limit")]
+    [InlineData("POST locks/*/acquire", """{"owner":"a","ownerHost":"h"}""", "ownerHost")]
+    [InlineData("POST locks/*/acquire", """{"owner":"a","ownerTeam":"t","order":7,"waitReason":"r"}""", "ownerTeam")]
+    [InlineData("PUT kv/*", """{"value":1,"ifRevision":null,"ifNotExists":false,"delayMs":0}""", "ifRevision")]
+    [InlineData("POST txn", """{"then":[{"op":"put","key":"*","value":1,"ownerTeam":"t"}]}""", "then[0].ownerTeam")]
+    [InlineData("POST txn", """{"then":[{"op":"put","key":"*","value":1,"delta":0,"queue":"","messages":[],"pending":false}]}""", "then[0].delta")]
+    [InlineData("POST batch", """{"atomic":true,"operations":[{"op":"get","key":"*"}]}""", "atomic")]
+    [InlineData("POST batch", """{"operations":[{"op":"add","counter":"*","delta":1,"ttlMs":5}]}""", "operations[0].ttlMs")]
+    [InlineData("PUT counters/*?ttlMs=5", """{"value":1}""", "ttlMs")]
+    [InlineData("POST events/*", """{"payload":1,"sessionId":"7"}""", "sessionId")]
+    [InlineData("PUT kv/*", """{"value":1,"expiresAt":"2031-01-01"}""", "expiresAt")]
+    [InlineData("PUT kv/*", """{"value":1,"expiresAt":"9999-01-01T00:00:00Z"}""", "expiresAt")]
+    [InlineData("PUT kv/*", """{"expiresAt":{"year":2031},"value":1}""", "expiresAt")]
+    [InlineData("PUT cache/*", """{"expiresInMs":"soon","value":1}""", "expiresInMs")]
+    [InlineData("GET access/roles?offset=0", null, "offset")]
+    [InlineData("POST access/accounts/a/tokens", """{"purpose":"p","expiresAt":"2031-01-01T00:00:00Z"}""", "expiresAt")]
+    [InlineData("PUT access/accounts/*", """{"roles":[],"disabled":true}""", "disabled")]
+    [InlineData("PUT access/roles/*", """{"grants":[{"area":"queues","level":"read","topic":"a"}]}""", "grants[0].topic")]
+    [InlineData("PUT kv/*", """{"value":1,"overwrite":false}""", "overwrite")]
+    [InlineData("PUT collections/c/docs/*", """{"value":{},"merge":true}""", "merge")]
+    [InlineData("POST queues/*/messages", """{"messages":[{"body":1,"eta":"2031-01-01T00:00:00Z"}]}""", "messages[0].eta")]
+    [InlineData("POST locks/*/acquire", """{"owner":"me","expiresAt":"2031-01-01T00:00:00Z"}""", "expiresAt")]
+    [InlineData("POST elections/*/campaign", """{"candidate":"me","expiresAt":"2031-01-01T00:00:00Z"}""", "expiresAt")]
+    [InlineData("POST sessions", """{"name":"s","expiresAt":"2031-01-01T00:00:00Z"}""", "expiresAt")]
+    [InlineData("PUT ledger/accounts/*", """{"balance":100}""", "balance")]
+    [InlineData("PUT kv/*", """{"value":1,"expiresAt":1924992000}""", "expiresAt")]
+    [InlineData("PUT kv/*", """{"value":1,"ttlMs":60000,"expiresAt":"soon"}""", "expiresAt")]
+    [InlineData("DELETE kv/*", "ifRevision=5", "body")]
+    [InlineData("GET kv?prefix=a&prefix=b", null, "prefix")]
+    [InlineData("GET events?after=", null, "after")]
+    [InlineData("DELETE kv/*", "[5]", "body")]
+    public async Task InputThatWouldBeIgnored_IsRejected(string request, string? body, string field) =>
+        (await SendAsync(request, body)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
 
     [Theory]
     [InlineData("kv/*", """{"value":1,"ttlMs":60000}""")]
@@ -166,7 +160,10 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     {
         (await SendAsync($"PUT {path}", body)).Ok();
 
-        Assert.Single((await SendAsync($"PUT {path}", (await SendAsync($"GET {path}", null)).Ok().Text)).Ok().Headers.Warning);
+        var read = (await SendAsync($"GET {path}", null)).Ok().Text;
+
+        Assert.Empty((await SendAsync($"PUT {path}", read)).Ok().Headers.Warning);
+        (await SendAsync($"PUT {path}", $"{read[..^1]},\"note\":1}}")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "note");
     }
 
     [Fact]
@@ -192,38 +189,13 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Warning_IsEncodedAndBounded()
+    public async Task Error_ShortensALongName()
     {
-        var body = new JsonObject { ["value"] = 1, ["x\r\nSet-Cookie: \"名"] = 1, [new string('名', 5000)] = 1 };
-        Enumerable.Range(0, 2000).ToList().ForEach(i => body[$"z{i}"] = i);
+        var body = new JsonObject { ["value"] = 1, [new string('名', 50_000)] = 1 };
 
-        var text = Assert.Single((await SendAsync("PUT kv/*", body.ToJsonString())).Ok().Headers.Warning).Text;
-
-        Assert.Matches(@"^""Ignored members: x%0D%0ASet-Cookie%3A%20%22%E5%90%8D, (%E5%90%8D)+\.\.\.(, z\d+)* and \d+ more""$", text);
-        Assert.InRange(text.Length, 1, IgnoredInputWarning.MaxLength + 50);
+        (await SendAsync("PUT kv/*", body.ToJsonString()))
+            .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, new string('名', 100) + "...");
     }
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public async Task UnknownMembers_BeyondTheBound_AreRejected()
-    {
-        var members = string.Concat(Enumerable.Range(0, InputCheck.MaxUnknownNames + 1).Select(i => $",\"z{i}\":0"));
-
-        (await SendAsync("PUT kv/*", $"{{\"value\":1{members}}}")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "body");
-    }
-
-    [Fact]
-    public async Task Console_PrefersStrictHandling()
-    {
-        await using var circuit = cluster.Service<IServiceScopeFactory>().CreateAsyncScope();
-        var navigation = (IHostEnvironmentNavigationManager)circuit.ServiceProvider.GetRequiredService<NavigationManager>();
-        navigation.Initialize(cluster.Address.AbsoluteUri, cluster.Address.AbsoluteUri);
-
-        await AssertStrictAsync(circuit.ServiceProvider.GetRequiredService<QuorateClient>());
-    }
-
-    [Fact]
-    public Task CommandLine_PrefersStrictHandling() => AssertStrictAsync(new Cli.Context(cluster.Address.AbsoluteUri).Connect());
 
     [Fact]
     public async Task Probe_WithAnyQuery_Succeeds() => (await cluster.Api.GetAsync(Routes.Live + "?status=1&dryRun=true")).Ok();
@@ -231,31 +203,23 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [Fact]
     public void WellFormedBody_IsCheckedWithoutAllocating()
     {
-        var schema = new ObjectSchema(typeof(TransactionRequest), []);
+        var schema = new ObjectSchema(typeof(TransactionRequest), [], []);
         var body = JsonElement.Parse("""{"compare":[{"key":"k","revision":1}],"then":[{"op":"enqueue","queue":"q","messages":[{"body":{"a":1}}]}]}""");
-        List<UnknownMember>? unknown = null;
-        schema.FindUnknown(body, ref unknown);
+        schema.FindUnknown(body);
 
         var before = GC.GetAllocatedBytesForCurrentThread();
-        schema.FindUnknown(body, ref unknown);
+        var unknown = schema.FindUnknown(body);
         var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
 
         Assert.Equal(0, allocated);
         Assert.Null(unknown);
     }
 
-    private static async Task AssertStrictAsync(QuorateClient client)
-    {
-        var error = await Assert.ThrowsAsync<QuorateException>(() => client.WatchAsync(Routes.WatchLocks + "?utm=1").FirstAsync().AsTask());
-
-        Assert.Equal(ErrorCodes.InvalidArgument, error.Code);
-    }
-
     /// <param name="request">Method and target. Here and in the body, * stands for a name of this test's own.</param>
-    private Task<Answer> SendAsync(string request, string? body, params (string, string)[] headers)
+    private Task<Answer> SendAsync(string request, string? body)
     {
         var parts = request.Replace("*", _name, StringComparison.Ordinal).Split(' ');
         var content = body is null ? null : ApiClient.Json(body.Replace("*", _name, StringComparison.Ordinal));
-        return cluster.Api.SendAsync(new HttpMethod(parts[0]), $"/api/v1/{parts[1]}", content, headers);
+        return cluster.Api.SendAsync(new HttpMethod(parts[0]), $"/api/v1/{parts[1]}", content);
     }
 }

@@ -37,14 +37,10 @@ public sealed class UnsupportedOptionTests(ClusterFixture cluster)
         (await SendAsync(request, body)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
 
     [Theory]
-    [InlineData("PUT systems/s/values/k", """{"value":1,"db":0,"expected":null,"get":false}""")]
-    [InlineData("POST systems/s/locks/l/acquire", """{"owner":"a","waitMs":0}""")]
     [InlineData("POST systems/s/records/t", """{"records":[{"position":"0:1","partition":0,"at":"2026-05-01T12:30:00Z","value":1,"headers":{}}]}""")]
-    [InlineData("POST systems/s/records/t", """{"records":[{"value":{"id":1,"timestamp":5},"headers":{"id":"1"}}],"acks":"all"}""")]
-    [InlineData("POST systems/s/records/t/consume", """{"group":"g","autoAck":false,"consumer":"worker-1"}""")]
-    [InlineData("POST systems/s/records/t/ack", """{"records":[],"receipt":"r","missed":[],"group":"g"}""")]
-    [InlineData("POST systems/s/previews/publish/t", """{"value":"x","headers":{},"exclude":[]}""")]
-    public async Task ReturnedObject_OrAValueThatAsksForNothing_PassesTheCheck(string request, string body) =>
+    [InlineData("POST systems/s/records/t", """{"records":[{"value":{"id":1,"timestamp":5},"headers":{"id":"1"}}]}""")]
+    [InlineData("POST systems/s/records/t/ack", """{"records":[],"receipt":"r","missed":[]}""")]
+    public async Task ReturnedObject_OrAUsersValue_PassesTheCheck(string request, string body) =>
         (await SendAsync(request, body)).Problem(HttpStatusCode.NotFound, ErrorCodes.SystemNotFound);
 
     private Task<Answer> SendAsync(string request, string? body)

@@ -55,6 +55,24 @@ public sealed class WriteBackTests(ClusterFixture cluster)
         await OkAsync(path == "state/*" ? $"GET {path}" : $"DELETE {path}");
     }
 
+    [Theory]
+    [MemberData(nameof(Resources))]
+    public async Task Resource_WrittenBackWithoutItsRevisionAndItsNulls_IsAccepted(string path, string body, string edit)
+    {
+        await PrepareAsync(path);
+        var created = await OkAsync($"PUT {path}", body);
+        var hasGet = ApiDescription.Committed.Find("GET", $"/api/v1/{path}") is not null;
+        var read = JsonNode.Parse(With(hasGet ? await OkAsync($"GET {path}") : created, edit))!.AsObject();
+        foreach (var (name, _) in read.Where(each => each.Value is null || each.Key is "revision" or "version" or "rev").ToList())
+        {
+            read.Remove(name);
+        }
+
+        await OkAsync($"PUT {path}", read.ToJsonString());
+
+        await OkAsync(path == "state/*" ? $"GET {path}" : $"DELETE {path}");
+    }
+
     [Fact]
     public async Task EventRouting_WrittenBack_KeepsItsRules()
     {
@@ -165,14 +183,14 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     [InlineData("""{"expiresInMs":7200000}""")]
     [InlineData("""{"expiresInMs":1000}""")]
     [InlineData("""{"expiresAt":"2031-01-01"}""")]
-    public async Task EditedExpiry_ThatIsNotValid_IsIgnoredAsInVersion020(string edit)
+    public async Task EditedExpiry_ThatIsNotValid_IsRejected_AndTheKeyStillExpires(string edit)
     {
         await OkAsync("PUT kv/*", Expiring);
 
-        var answer = (await SendAsync("PUT kv/*", With(await OkAsync("GET kv/*"), edit))).Ok();
+        var answer = await SendAsync("PUT kv/*", With(await OkAsync("GET kv/*"), edit));
 
-        Assert.Contains(answer.Headers.Warning, warning => warning.Text == "\"Ignored members: expiresAt, expiresInMs\"");
-        Assert.Equal(0, await LeftMsAsync());
+        Assert.StartsWith("expires", answer.Ok(HttpStatusCode.BadRequest)["field"].GetString(), StringComparison.Ordinal);
+        Assert.InRange(await LeftMsAsync(), 300_000, 601_000);
     }
 
     [Theory]
@@ -219,7 +237,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
         await OkAsync("POST workflows/*/runs", """{"id":"r","input":1}""");
         var task = (await OkAsync("POST task-queues/*/take", """{"worker":"w"}""")).GetProperty("task");
 
-        await OkAsync("POST task-queues/*/renew", With(task, """{"output":7}"""));
+        await OkAsync("POST task-queues/*/renew", task.GetRawText());
         (await SendAsync("POST task-queues/*/complete", With(task, """{"ouptut":7}"""))).Ok(HttpStatusCode.BadRequest);
         await OkAsync("POST task-queues/*/complete", With(task, """{"output":7}"""));
 
@@ -253,22 +271,13 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task KeepAlive_AcceptsTheBodyThatOpenedTheSession()
-    {
-        const string Body = """{"ttlMs":60000}""";
-        var session = await SendAsync("POST sessions", Body);
-
-        await OkAsync($"POST sessions/{session["id"]}/keepalive", Body);
-    }
-
-    [Fact]
-    public async Task RenewalOfATerm_IgnoresAnotherTtlThanThatOfItsCampaign()
+    public async Task RenewalOfATerm_RejectsAnotherTtlThanThatOfItsCampaign()
     {
         var term = await OkAsync("POST elections/*/campaign", """{"candidate":"me","ttlMs":60000}""");
 
         await OkAsync("POST elections/*/renew", With(term, """{"ttlMs":60000}"""));
-        var other = (await SendAsync("POST elections/*/renew", With(term, """{"ttlMs":90000}"""))).Ok();
-        Assert.Contains(other.Headers.Warning, warning => warning.Text == "\"Ignored members: ttlMs\"");
+        (await SendAsync("POST elections/*/renew", With(term, """{"ttlMs":90000}""")))
+            .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "ttlMs");
         await OkAsync("POST elections/*/resign", term.GetRawText());
     }
 

@@ -14,7 +14,7 @@ internal static class ReplayGate
     [
         "quorate_state_loading", "quorate_problems", "quorate_has_quorum", "quorate_fault_tolerance", "quorate_node_", "quorate_consensus_",
         "quorate_member_voting", "quorate_member_missed_votes", "quorate_member_lag_blocks", "quorate_member_diverged", "quorate_system_", "quorate_redis_",
-        "quorate_commands_", "quorate_reads_", "quorate_write_", "quorate_pending_", "quorate_ignored_input_",
+        "quorate_commands_", "quorate_reads_", "quorate_write_", "quorate_pending_",
     ];
 
     public static bool MetricNeedsMirror(string name) =>

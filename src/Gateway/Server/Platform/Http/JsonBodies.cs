@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.Net.Http.Headers;
 
 namespace Quorate.Gateway.Http;
 
@@ -27,13 +27,34 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
         endpoint?.GetMetadata<OptionalBody>()?.Supply(context);
         if (endpoint?.GetMetadata<IAcceptsMetadata>() is { } accepts)
         {
-            return accepts.ContentTypes.Contains(Json) && JsonBody.IsJson(context.Request) ? CheckAsync(context, check, rejectsRepeats) : next(context);
+            if (!accepts.ContentTypes.Contains(Json) || !JsonBody.IsJson(context.Request))
+            {
+                return next(context);
+            }
+
+            RequireUtf8(context.Request);
+            return CheckAsync(context, check, rejectsRepeats);
         }
 
-        // An endpoint that takes no body ignores all of it, which is the check's concern too.
+        // An endpoint that takes no body would ignore all of it.
         return check is not null && context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true
             ? CheckAsync(context, check, eachOnce: false)
             : next(context);
+    }
+
+    /// <summary>The framework's binding would also read other charsets, which this class cannot check.</summary>
+    private static void RequireUtf8(HttpRequest request)
+    {
+        if (request.ContentType is Json or "application/json; charset=utf-8")
+        {
+            return;
+        }
+
+        var charset = HeaderUtilities.RemoveQuotes(request.GetTypedHeaders().ContentType?.Charset ?? default);
+        if (charset.Length > 0 && !charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase))
+        {
+            throw new BadHttpRequestException("The body must be JSON in UTF-8.", StatusCodes.Status415UnsupportedMediaType);
+        }
     }
 
     private Task CheckAsync(HttpContext context, IJsonBodyCheck? check, bool eachOnce)
@@ -99,7 +120,14 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
 
         try
         {
-            using var document = NeedsParsing(json, check) ? Parse(json, eachOnce, context.Request) : null;
+            var takesBody = context.GetEndpoint()?.Metadata.GetMetadata<IAcceptsMetadata>() is not null;
+            var isUnexpected = !takesBody && !json.IsEmpty;
+            using var document = isUnexpected || NeedsParsing(json, check) ? Parse(json, eachOnce) : null;
+            if (isUnexpected && document?.RootElement.ValueKind is not (JsonValueKind.Object or JsonValueKind.Null))
+            {
+                throw new InvalidArgumentException("body", "This operation takes no body.");
+            }
+
             if (document is not null)
             {
                 check?.Check(context, document.RootElement);
@@ -167,7 +195,7 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
 
     /// <returns>Null if the body is not JSON, which the endpoint reports.</returns>
     /// <exception cref="InvalidArgumentException">A member is given twice.</exception>
-    private static JsonDocument? Parse(in ReadOnlySequence<byte> json, bool eachOnce, HttpRequest request)
+    private static JsonDocument? Parse(in ReadOnlySequence<byte> json, bool eachOnce)
     {
         if (TryParse(json, eachOnce ? EachOnce : default) is { } document)
         {
@@ -179,10 +207,7 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
             throw new InvalidArgumentException(member, $"'{member}' is given twice.");
         }
 
-        // The framework's binding also reads other charsets, such as UTF-16.
-        return request.GetTypedHeaders().ContentType?.Encoding is { } charset and not UTF8Encoding
-            ? TryParse(new(Encoding.UTF8.GetBytes(charset.GetString(json).TrimStart('\uFEFF'))), default)
-            : TryParse(json, default);
+        return TryParse(json, default);
     }
 
     private static JsonDocument? TryParse(in ReadOnlySequence<byte> json, JsonDocumentOptions options)

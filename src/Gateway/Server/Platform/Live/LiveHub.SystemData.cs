@@ -66,7 +66,7 @@ public sealed partial class LiveHub
             throw new InvalidArgumentException(nameof(request), "'request' must be an object.");
         }
 
-        InputCheck.CheckStrictly<T>(gateway.GetRequiredService<EndpointDataSource>(), body);
+        InputCheck.CheckArgument<T>(gateway.GetRequiredService<EndpointDataSource>(), body);
         try
         {
             return body.Deserialize<T>(Strict)!;

@@ -62,11 +62,14 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
 
     /// <summary>Streams the records of a topic in an attached system until the caller cancels. It commits nothing.</summary>
     /// <exception cref="HubException">The request is not valid or not allowed, or a limit is reached.</exception>
-    public IAsyncEnumerable<TailMessage> Tail(string system, string topic, TailOptions? options, CancellationToken cancel) => StreamAsync(
+    public IAsyncEnumerable<TailMessage> Tail(string system, string topic, JsonElement? options, CancellationToken cancel) => StreamAsync(
         [system, "records", topic, "tail"],
         (own, rights) => own.GetRequiredService<IRecordTails>()
-            .Tail(Names.Require("system", system), Names.Require("topic", topic), options ?? new(), rights, cancel),
+            .Tail(Names.Require("system", system), Names.Require("topic", topic), TailOptionsOf(options), rights, cancel),
         cancel);
+
+    private TailOptions TailOptionsOf(JsonElement? options) =>
+        options is null or { ValueKind: JsonValueKind.Null } ? new() : Parse<TailOptions>(options);
 
     /// <param name="open">Only its call and the first step of its result can reject the request.</param>
     /// <param name="path">The segments of the REST route: the system, the kind, the name and a verb.</param>

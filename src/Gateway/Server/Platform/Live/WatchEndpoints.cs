@@ -22,8 +22,7 @@ internal static class WatchEndpoints
         watches.MapOperation(HttpMethods.Get, Routes.WatchKeys, WatchKeys, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(KvWatchPayload))).Needs(AccessAreas.Keys);
         watches.MapOperation(HttpMethods.Get, Routes.WatchEvents, WatchEvents, ApiProblems.InvalidArgument).WithMetadata(PatternDoc, new LivePayloadDoc(typeof(BusPayload))).NeedsPartOf(AccessAreas.Events);
         watches.MapOperation(HttpMethods.Get, Routes.WatchLocks, WatchLocks, ApiProblems.InvalidArgument)
-            .WithMetadata([new LivePayloadDoc(typeof(LocksPayload)), .. ListLimits.LockDocs]).NeedsPartOf(AccessAreas.Locks)
-            .Ignores("hold wait");
+            .WithMetadata([new LivePayloadDoc(typeof(LocksPayload)), .. ListLimits.LockDocs]).NeedsPartOf(AccessAreas.Locks);
         watches.MapOperation(HttpMethods.Get, Routes.WatchCluster, WatchCluster, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(Topology)));
     }
 

@@ -28,7 +28,6 @@ internal sealed class MetricCatalog
         ("quorate_workflow_runs", ["status"]),
         ("quorate_task_queue_", ["task_queue"]),
         ("quorate_procedure_", ["procedure"]),
-        ("quorate_ignored_input_", ["operation", "in"]),
         ("quorate_node_condition", ["node", "condition"]),
         ("quorate_node_", ["node"]),
         ("quorate_member_", ["member", "organization"]),

@@ -35,7 +35,7 @@ internal static class ActionRequests
 
     private static void RequireMembers(ActionInfo action, List<string> given)
     {
-        var unused = given.Except(action.Members).Except(action.Ignored).FirstOrDefault();
+        var unused = given.Except(action.Members).FirstOrDefault();
         Require(unused is null, unused!, $"does not apply to the action {action.Name}");
         var missing = action.Required.Except(given).FirstOrDefault();
         Require(missing is null, missing!, "is required");

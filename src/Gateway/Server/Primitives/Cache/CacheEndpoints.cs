@@ -43,7 +43,7 @@ internal static class CacheEndpoints
             throw new InvalidArgumentException("sessionId", "A cache key cannot be attached to a session.");
         }
 
-        var (ttlMs, atMs) = body.Expiry.ResolveOrIgnore(cluster, context);
+        var (ttlMs, atMs) = body.Expiry.Resolve(cluster, context.Response);
         var put = new CachePut(key.Value, ttlMs, body.Value) { Expected = precondition.Expected, ExpiresAtMs = atMs };
         return Execute.By(
             async (_, headers, _) =>

@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 
@@ -16,10 +15,9 @@ internal static class ElectionEndpoints
 
         var named = elections.MapGroup("/{name}")
             .AcceptsBack(typeof(CampaignResponse), typeof(ElectionLeader), typeof(ElectionCandidate));
-        named.MapQuery("", GetElection, ElectionProblems.ElectionNotFound).WithMetadata(ListLimits.ElectionDoc).Ignores("wait");
+        named.MapQuery("", GetElection, ElectionProblems.ElectionNotFound).WithMetadata(ListLimits.ElectionDoc);
         named.MapCommand(HttpMethods.Post, "/campaign", Campaign);
-        named.MapCommand(HttpMethods.Post, "/renew", RenewTerm)
-            .Ignores(RouteInput.Lifetimes, "duration leaseDuration timeout ex px keepTtl");
+        named.MapCommand(HttpMethods.Post, "/renew", RenewTerm);
         named.MapCommand(HttpMethods.Post, "/proclaim", Proclaim);
         named.MapCommand(HttpMethods.Post, "/resign", Resign, ElectionProblems.CandidateNotFound);
     }
@@ -66,13 +64,13 @@ internal static class ElectionEndpoints
 
     /// <summary>Renews the lease of an election's leader, extending its term.</summary>
     private static Execute<CampaignResponse> RenewTerm(
-        SegmentName name, RenewTermRequest request, ClusterClient cluster, HttpContext context)
+        SegmentName name, RenewTermRequest request, ClusterClient cluster)
     {
         if (request.TtlMs is not null && cluster.Peek(state => state.Elections.Get(name.Value)?.Leader) is { } leader
             && leader.Token == request.FencingToken && leader.Candidate.TtlMs != request.TtlMs)
         {
-            const string Reason = "'ttlMs' differs from the TTL of the campaign. To change the TTL, campaign again.";
-            InputCheck.Ignore(context, new InvalidArgumentException("ttlMs", Reason), "ttlMs");
+            throw new InvalidArgumentException(
+                "ttlMs", "'ttlMs' differs from the TTL of the campaign. To change the TTL, campaign again.");
         }
 
         return Execute.Command(ElectionRequests.ToCommand(name.Value, request), Standing(name, request.Candidate));

@@ -1,4 +1,3 @@
-using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Transactions;
 
 namespace Quorate.Gateway.Kv;
@@ -47,42 +46,35 @@ internal record struct ExpiryMembers(string Path)
         }.Resolve(cluster, put.Response);
     }
 
-    /// <summary>
-    /// For the routes that put one value. Version 0.2.0 ignored both members there, so an expiry that is not valid is ignored.
-    /// </summary>
-    public readonly (long? TtlMs, long? AtMs) ResolveOrIgnore(ClusterClient cluster, HttpContext context)
-    {
-        try
-        {
-            return Resolve(cluster, context.Response);
-        }
-        catch (InvalidArgumentException error)
-        {
-            string?[] given = [ExpiresAt is null ? null : AtField, ExpiresInMs is null ? null : InField];
-            InputCheck.Ignore(context, error, [.. given.OfType<string>()]);
-            return (null, null);
-        }
-    }
-
     /// <returns>A TTL, or a time in Unix milliseconds, or neither for a value that does not expire.</returns>
     /// <exception cref="InvalidArgumentException">A member is not valid, or two contradict each other.</exception>
-    private readonly (long? TtlMs, long? AtMs) Resolve(ClusterClient cluster, HttpResponse response)
+    public readonly (long? TtlMs, long? AtMs) Resolve(ClusterClient cluster, HttpResponse response)
     {
+        var leftMs = Durations.Require(Path + InField, ExpiresInMs, 0, PutKeyBody.MaxTtlMs + SlackMs);
+        if (leftMs == 0)
+        {
+            leftMs = 1;
+        }
+
+        var givenAtMs = UnixMsOf(ExpiresAt);
+        if (ExpiresAt is not null && givenAtMs is null)
+        {
+            throw Invalid(AtField, "must be a time with an offset, such as 2030-01-31T12:00:00Z.");
+        }
+
         // No response has 'ttlMs'. A caller that adds it as null to a value that was read removes the expiry.
         if (TtlMs is not null || (NamesTtl && WasRead) || (ExpiresAt is null && ExpiresInMs is null))
         {
             return (TtlMs, null);
         }
 
-        long? leftMs = Durations.Require(Path + InField, ExpiresInMs, 0, PutKeyBody.MaxTtlMs + SlackMs) is { } ms ? Math.Max(1, ms) : null;
-        if (ExpiresAt is null)
+        if (givenAtMs is not { } atMs)
         {
             var isRemoved = NamesExpiresAt && WasRead;
             WarnIf(!isRemoved && ExpiresInMs == 0, response);
             return (isRemoved ? null : leftMs, null);
         }
 
-        var atMs = UnixMsOf(ExpiresAt) ?? throw Invalid(AtField, "must be a time with an offset, such as 2030-01-31T12:00:00Z.");
         var hasState = cluster.AppliedIndex.Value > 0;
         var ownMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var nowMs = hasState ? cluster.Calendar.At(cluster.Lease).UnixMs : ownMs;

@@ -14,8 +14,7 @@ internal static class KvEndpoints
         routes.MapQuery(Routes.KvFolders, ListKeyFolders).WithTags("Key-value").Needs(AccessAreas.Keys);
         routes.MapOperation(
                 HttpMethods.Post, Routes.KvPreflight, KeyPreflight.PreflightKeys, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded)
-            .WithTags("Key-value").WithMetadata(new ChangesNothing()).NeedsAccount()
-            .Rejects(RouteInput.Behaviors, RouteInput.Lifetimes).AcceptsBack(typeof(KeyView));
+            .WithTags("Key-value").WithMetadata(new ChangesNothing()).NeedsAccount().AcceptsBack(typeof(KeyView));
         keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag();
         keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds)
             .AnswersWithETag()
@@ -50,7 +49,7 @@ internal static class KvEndpoints
         SegmentName key, PutKeyBody body, Precondition precondition, ClusterClient cluster, HttpContext context) =>
         Execute.Command(
             PutKeyBody.ToCommand(
-                key.Value, body.Expiry.ResolveOrIgnore(cluster, context), precondition.Expected, body.Value, body.Session),
+                key.Value, body.Expiry.Resolve(cluster, context.Response), precondition.Expected, body.Value, body.Session),
             (CommandResult.KvWritten written) => new PutKeyResponse(key.Value, written.Revision, written.Created),
             written => KeyResult.ETag(written.Revision));
 

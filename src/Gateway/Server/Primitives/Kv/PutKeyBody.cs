@@ -54,15 +54,15 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, ExpiryMembers Expi
             else if (reader.ValueTextEquals("expiresAt"u8))
             {
                 expiry.NamesExpiresAt = true;
-                expiry.ExpiresAt = ReadTime(ref reader, "expiresAt");
+                expiry.ExpiresAt = JsonBody.ReadText(ref reader, "expiresAt");
             }
             else if (reader.ValueTextEquals("expiresInMs"u8))
             {
-                expiry.ExpiresInMs = ReadDuration(ref reader);
+                expiry.ExpiresInMs = JsonBody.ReadInteger(ref reader, "expiresInMs");
             }
             else if (reader.ValueTextEquals("modifiedAt"u8))
             {
-                expiry.ModifiedAt = ReadTime(ref reader, "modifiedAt");
+                expiry.ModifiedAt = JsonBody.ReadText(ref reader, "modifiedAt");
             }
             else if (reader.ValueTextEquals("sessionId"u8))
             {
@@ -81,33 +81,5 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, ExpiryMembers Expi
             value ?? throw new InvalidArgumentException(ValueField, "'value' is required; it may be null."),
             expiry,
             sessionId is null ? null : SessionIds.Parse(sessionId));
-    }
-
-    /// <summary>A value of another type becomes an invalid time, which <see cref="ExpiryMembers"/> ignores or reports.</summary>
-    private static string? ReadTime(ref Utf8JsonReader reader, string field)
-    {
-        reader.Read();
-        var text = reader.TokenType switch
-        {
-            JsonTokenType.Null => null,
-            JsonTokenType.String => JsonBody.Text(ref reader, field),
-            _ => "",
-        };
-        reader.Skip();
-        return text;
-    }
-
-    /// <summary>A value that is not an integer becomes an invalid duration.</summary>
-    private static long? ReadDuration(ref Utf8JsonReader reader)
-    {
-        reader.Read();
-        long? duration = reader.TokenType switch
-        {
-            JsonTokenType.Null => null,
-            JsonTokenType.Number when reader.TryGetInt64(out var number) => number,
-            _ => -1,
-        };
-        reader.Skip();
-        return duration;
     }
 }

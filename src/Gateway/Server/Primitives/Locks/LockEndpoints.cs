@@ -16,8 +16,7 @@ internal static class LockEndpoints
             .Needs(AccessAreas.Locks)
             .AcceptsBack(typeof(AcquireLockResponse), typeof(RenewLockResponse), typeof(ReleaseLockResponse),
                 typeof(HeldLockResult))
-            .AcceptsBack(typeof(LockView), typeof(LockHolder), typeof(LockWaiter), typeof(LockTransitionView),
-                typeof(DeadlockStep), typeof(WaitNode));
+            .AcceptsBack(typeof(LockView), typeof(LockHolder), typeof(LockWaiter));
         locks.MapQuery(Routes.Locks, ListLocks);
         locks.MapQuery(Routes.WaitGraph, GetWaitGraph).NeedsPartOf(AccessAreas.Locks);
         locks.MapCommand(HttpMethods.Post, Routes.AcquireLocks, AcquireLocks, NotGranted).NeedsPartOf(AccessAreas.Locks);
@@ -25,7 +24,7 @@ internal static class LockEndpoints
         locks.MapCommand(HttpMethods.Post, Routes.ReleaseLocks, ReleaseLocks).NeedsPartOf(AccessAreas.Locks);
 
         var named = locks.MapGroup(Routes.Locks + "/{name}");
-        named.MapQuery("", GetLock, LockProblems.LockNotFound).WithMetadata([.. ListLimits.LockDocs]).Ignores("hold wait");
+        named.MapQuery("", GetLock, LockProblems.LockNotFound).WithMetadata([.. ListLimits.LockDocs]);
         named.MapQuery("/history", GetLockHistory, LockProblems.LockNotFound);
         named.MapCommand(
             HttpMethods.Delete, "", ForceReleaseLock, LockProblems.LockNotFound,

@@ -24,7 +24,7 @@ internal static class ProposalEndpoints
             .NeedsAccount();
         proposals.MapQuery("", ListProposals).WithMetadata(WaitingDoc);
         proposals.MapCommand(HttpMethods.Post, "", Propose).NeedsPartOf(AccessAreas.Proposals)
-            .AcceptsBack(OperationInput.Returned).Ignores("change.expire change.expiresAt");
+            .AcceptsBack(OperationInput.Returned);
 
         var one = proposals.MapGroup("/{id}").CatchesUp();
         one.MapQuery("", GetProposal, ApprovalProblems.NotFound);

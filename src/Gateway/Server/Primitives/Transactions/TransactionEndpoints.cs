@@ -9,7 +9,7 @@ internal static class TransactionEndpoints
         var own = routes.ServiceProvider.GetServices<IOperations>().SelectMany(feature => feature.Problems);
         var group = routes.MapGroup("")
             .WithTag("Transactions", "Atomic transactions across primitives, and batches of independent operations.")
-            .NeedsAccount().AcceptsBack(OperationInput.Returned).Ignores("expire expiresAt");
+            .NeedsAccount().AcceptsBack(OperationInput.Returned);
         group.MapCommand(HttpMethods.Post, Routes.Batch, RunBatch);
         group.MapCommand(HttpMethods.Post, Routes.Transactions, RunTransaction, own);
     }

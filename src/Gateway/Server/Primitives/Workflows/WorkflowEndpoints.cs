@@ -31,7 +31,7 @@ internal static class WorkflowEndpoints
                 "Durable workflows with retries, timers, signals, approvals and compensation (sagas). Workers lease and complete their tasks.")
             .Needs(AccessAreas.Workflows);
         all.MapQuery(Routes.Workflows, ListWorkflows);
-        all.MapQuery(Routes.Runs, ListRuns).WithMetadata(Status, OfWorkflow).Ignores("workflowId");
+        all.MapQuery(Routes.Runs, ListRuns).WithMetadata(Status, OfWorkflow);
 
         var workflow = all.MapGroup(Routes.Workflows + "/{name}");
         workflow.MapQuery("", GetWorkflow, notFound);

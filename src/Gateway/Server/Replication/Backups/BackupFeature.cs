@@ -18,7 +18,7 @@ internal static class BackupFeature
             .Needs(AccessAreas.Everything, AccessLevels.Read);
         routes.MapOperation(HttpMethods.Post, Routes.Restores + "/{backup}", Restore, ApiProblems.InvalidArgument).WithTags("Members")
             .Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false).NeedsNodes(null, InConsortium)
-            .WithMetadata(new ChangesNothing()).AcceptsBack(typeof(LeaderTerm));
+            .WithMetadata(new ChangesNothing());
     });
 
     /// <summary>

@@ -14,8 +14,6 @@ namespace Quorate.Gateway.Blobs;
 
 internal static class BlobEndpoints
 {
-    public const string IgnoredConditions = "cas etag expectedRev prevIndex version";
-
     private static readonly ParameterDoc UploadIdDoc = new(Headers.UploadId, ParameterLocation.Header,
         "The `upload` that the first part returned. Every further part needs it. The request fails if another upload has replaced that one.")
     {
@@ -47,7 +45,6 @@ internal static class BlobEndpoints
         BlobReadEndpoints.Map(blobs);
 
         var blob = blobs.MapGroup(Routes.Blobs + "/{id}");
-        blob.Operations("putBlob", "deleteBlob").Ignores(IgnoredConditions, "createOnly nx prevExist");
         blob.MapOperation(
                 HttpMethods.Put, "", PutBlob,
                 ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,

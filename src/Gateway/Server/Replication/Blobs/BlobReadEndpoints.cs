@@ -19,7 +19,6 @@ internal static class BlobReadEndpoints
     {
         routes.MapQuery(Routes.Blobs, ListBlobs);
         var blob = routes.MapGroup(Routes.Blobs + "/{id}");
-        blob.Operations("getBlob", "headBlob").Ignores(BlobEndpoints.IgnoredConditions);
         ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,
             BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
         reading = [.. reading, BlobProblems.BlobChanged];

@@ -15,7 +15,7 @@ internal static class PullEndpoints
     {
         const string InConsortium = "It has no read replicas. Add a gateway key to a member instead.";
         sync.MapCommand(HttpMethods.Put, "/followers/{id}", ReportFollower, ApiProblems.LimitReached, SyncProblems.SnapshotRequired)
-            .NeedsNodes(null, InConsortium).AcceptsBack(typeof(DocumentView));
+            .NeedsNodes(null, InConsortium);
         sync.MapQuery("/log", PullSyncLog, SyncProblems.FollowerNotFound, SyncProblems.SnapshotRequired).WithMetadata(new ActsOnRead())
             .NeedsNodes(null, InConsortium);
         sync.MapQuery("/snapshot", GetSyncSnapshot, SyncProblems.FollowerNotFound).WithMetadata(new ActsOnRead()).NeedsNodes(null, InConsortium);

@@ -21,7 +21,7 @@ internal static class ConflictEndpoints
         var conflicts = routes.MapGroup("")
             .WithTag("Conflicts", "Concurrent versions of a document from different regions, and their resolution.")
             .NeedsPartOf(AccessAreas.Documents);
-        conflicts.MapQuery(Routes.Conflicts, ListConflicts).Ignores("contains q");
+        conflicts.MapQuery(Routes.Conflicts, ListConflicts);
         conflicts.MapQuery(Routes.Conflicts + "/{id}", GetConflict, RegionProblems.ConflictNotFound);
         conflicts.MapCommand(
             HttpMethods.Post, Routes.Conflicts + "/{id}/resolve", ResolveConflict,
@@ -30,14 +30,12 @@ internal static class ConflictEndpoints
             HttpMethods.Post, Routes.Conflicts + "/{id}/undo", UndoConflict,
             RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict,
             RegionProblems.NothingToUndo, ApiProblems.OutboxFull)
-            .WithMetadata(UndoRev)
-            .Ignores("cas createRevision etag expectedRev fromRevision modRevision prev prevIndex reviewers startRevision version");
+            .WithMetadata(UndoRev);
         conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull)
             .WithMetadata(new RevisionOf((state, _, body) => BulkResolution.Revisions(state, body)))
 
             // A retry would find other conflicts, so its command cannot carry the key.
-            .WithMetadata(StoredResponse.InCluster)
-            .Ignores("expect expected expectedRev reviewers");
+            .WithMetadata(StoredResponse.InCluster);
     }
 
     /// <summary>Lists document conflicts between regions, newest first. Values larger than 4 KiB are omitted.</summary>

@@ -65,11 +65,7 @@ internal sealed class RegionsElsewhere(RegionsOptions options, Deadlines deadlin
         context.Response.StatusCode = answer.Status;
         foreach (var header in answer.Headers.Where(header => !NotPassedOn.Contains(header.Name)))
         {
-            // Both gateways warn of the same ignored input.
-            if (header.Name != HeaderNames.Warning || !context.Response.Headers.Warning.Contains(header.Value))
-            {
-                context.Response.Headers.Append(header.Name, header.Value);
-            }
+            context.Response.Headers.Append(header.Name, header.Value);
         }
 
         await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted);

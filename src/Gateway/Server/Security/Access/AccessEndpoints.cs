@@ -41,8 +41,7 @@ internal static class AccessEndpoints
         access.MapQuery(Routes.Accounts + "/{name}", GetAccount, AccountNotFound);
         access.MapCommand(HttpMethods.Put, Routes.Accounts + "/{name}", PutAccount, Mismatch)
             .KeepsOmitted(StoredAccess.Account)
-            .WithMetadata(AccountRevision)
-            .Ignores(DryRunQuery.FormerlyIgnored);
+            .WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}", DeleteAccount, Mismatch)
             .WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/tokens", IssueToken, AccountNotFound).WithMetadata(AccountRevision);
@@ -54,8 +53,7 @@ internal static class AccessEndpoints
         access.MapCommand(HttpMethods.Delete, Routes.Passkeys + "/{id}", DeletePasskey).NeedsAccount();
         access.MapQuery(Routes.Roles, ListRoles);
         access.MapCommand(HttpMethods.Put, Routes.Roles + "/{name}", PutRole, Mismatch).WithMetadata(RoleRevision)
-            .KeepsOmitted(StoredAccess.Role)
-            .Ignores(DryRunQuery.FormerlyIgnored);
+            .KeepsOmitted(StoredAccess.Role);
         access.MapCommand(HttpMethods.Delete, Routes.Roles + "/{name}", DeleteRole, Mismatch)
             .WithMetadata(RoleRevision);
     }

@@ -7,9 +7,6 @@ namespace Quorate.Gateway.Api.Binding;
 /// <summary>Whether a change is only to be described and not to be made.</summary>
 internal sealed record DryRunQuery(bool Value) : IBindable<DryRunQuery>
 {
-    /// <summary>Similar names that version 0.3.0 ignored on the routes that had no dry run.</summary>
-    public const string FormerlyIgnored = "check validate";
-
     private const string Field = "dryRun";
 
     /// <exception cref="InvalidArgumentException">Neither <c>true</c> nor <c>false</c>. A change is never made by mistake.</exception>

@@ -50,8 +50,6 @@ internal sealed record RevisionMember(string Name, string? Other = null)
         }
     }
 
-    public bool IsNamed(string name) => string.Equals(name, Name, StringComparison.OrdinalIgnoreCase);
-
     private static JsonElement? Find(JsonElement body, string name)
     {
         if (body.ValueKind != JsonValueKind.Object)

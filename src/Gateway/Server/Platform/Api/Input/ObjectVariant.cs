@@ -23,9 +23,6 @@ internal sealed class ObjectVariant
         ["account", "balance", "available"],
     ];
 
-    /// <summary>Members that programs commonly carry over from one operation to another, such as the <c>ttlMs</c> of a renewal into a release.</summary>
-    private static readonly string[] CarriedOver = ["key", "value", "payload", "ttlMs", "expiresAt", "sessionId", "owner", "candidate", "consumer"];
-
     private readonly byte[]? _quotedOp;
     private readonly ulong _subject;
     private readonly ulong _excluded;
@@ -70,24 +67,13 @@ internal sealed class ObjectVariant
         return null;
     }
 
-    /// <summary>Whether a member of another variant can be ignored without changing what the caller meant.</summary>
-    public bool Tolerates(string name) => _quotedOp is not null && CarriedOver.Contains(name);
-
-    /// <summary>
-    /// Typed clients send the members of other operations as zero or empty. In a condition, zero is a value to compare with.
-    /// </summary>
-    public bool ToleratesEmpty(string name) => _quotedOp is not null && name is not ("ifValue" or "ifRevision");
-
-    /// <summary>Whether the member belongs only to operations with another <c>op</c>.</summary>
-    public bool IsUnrelated(string name) => _quotedOp is not null && !Names.Contains(name) && name is not ("collection" or "cache" or "rev");
-
     private static ObjectVariant OfCondition(string[] names, string[] all) =>
         new(all, op: null, names[0], [.. names, OpMember], excluded: [.. Conditions.Select(other => other[0]).Except(names)]);
 
     private static ObjectVariant OfOperation(Type type, string[] all)
     {
         var op = OperationNames.All.Single(name => type.Name.StartsWith(name, StringComparison.OrdinalIgnoreCase));
-        var names = Array.ConvertAll(ObjectSchema.PropertiesOf(type), ObjectSchema.NameOf);
+        var names = Array.ConvertAll(ContractTypes.PropertiesOf(type), ContractTypes.NameOf);
         return names.Contains("cache") ? new(all, op, "cache", names, rejected: ["key", "collection", "ifRevision"])
             : names.Contains("collection") ? new(all, op, "collection", names, rejected: ["ifRevision"])
             : new(all, op, subject: null, names, rejected: names.Contains("key") ? ["rev"] : []);

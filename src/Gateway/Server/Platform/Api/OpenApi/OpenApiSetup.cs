@@ -51,9 +51,8 @@ internal static class OpenApiSetup
                 - **Authentication.** If authentication is enabled, send an access token as `Authorization: Bearer TOKEN`.
                   The initial token is in the file `admin-token` in the gateway's data directory. On the Swagger page, enter it under *Authorize*.
                 - **Requests.** Send JSON bodies with `Content-Type: application/json`. Percent-encode each name in a path as one segment (`/` is `%2F`).
-                - **Unknown input.** An unknown member or query parameter that resembles a known one is rejected with `invalid_argument`.
-                  Any other is ignored and named in the `Warning` header, unless the request has `Prefer: handling=strict`.
-                  An operation that was added after 0.3.0 rejects every unknown name.
+                - **Unknown input.** An unknown member or query parameter is rejected with `invalid_argument`.
+                  Only the read-only members of a returned object are exempt, so that it can be sent back.
                 - **Time.** Members that end in `Ms` are durations in milliseconds. Timestamps are ISO 8601, such as `2026-05-01T12:30:00Z`.
                 - **Pagination.** Pass a page's `nextCursor` as `cursor` until it is null.
                 - **Retries.** Send an `Idempotency-Key` header with a write that accepts it, so that a retry cannot apply the write twice.

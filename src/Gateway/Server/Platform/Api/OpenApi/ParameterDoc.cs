@@ -10,6 +10,9 @@ internal sealed record ParameterDoc(string Name, ParameterLocation In, string De
 
     public JsonSchemaType Type { get; init; } = JsonSchemaType.String;
 
+    /// <summary>Whether a query can have the parameter more than once.</summary>
+    public bool IsRepeatable { get; init; }
+
     public long? Minimum { get; init; }
 
     public long? Maximum { get; init; }

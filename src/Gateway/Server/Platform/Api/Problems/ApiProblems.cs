@@ -102,7 +102,8 @@ internal static class ApiProblems
         Status405MethodNotAllowed => new(MethodNotAllowed, "The Allow header lists the methods that this path supports."),
         Status408RequestTimeout => new(BodyTimeout, "The body arrived too slowly, and nothing was changed. Send the request again.") { Field = Body },
         Status413PayloadTooLarge => new(PayloadTooLarge, "The body is larger than this gateway accepts (Gateway:MaxPayloadBytes).") { Field = Body },
-        Status415UnsupportedMediaType => new(UnsupportedMediaType, "Send the body as Content-Type: application/json.") { Field = HeaderNames.ContentType },
+        Status415UnsupportedMediaType =>
+            new(UnsupportedMediaType, "Send the body in UTF-8, as Content-Type: application/json.") { Field = HeaderNames.ContentType },
         _ => null,
     };
 

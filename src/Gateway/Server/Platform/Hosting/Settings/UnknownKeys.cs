@@ -94,7 +94,7 @@ internal static partial class UnknownKeys
     /// </summary>
     private static bool IsOurVariable(string key, string meant) =>
         key.StartsWith(Product, StringComparison.OrdinalIgnoreCase) || (key.Contains(':') && (!meant.StartsWith("Auth:", StringComparison.Ordinal)
-            || NameSimilarity.Closest(key, [meant], (_, difference) => difference < NameSimilarity.Difference.Length) is not null));
+            || NameSimilarity.Closest(key, [meant]) is not null));
 
     /// <summary>A real key with other separators, or nested under the product's name or one of our sections.</summary>
     private static string? Exact(string key)
