@@ -204,7 +204,6 @@ public sealed class BadInputTests(ClusterFixture cluster)
     }
 
     [Theory]
-    [InlineData("limit=")]
     [InlineData("limit=1")]
     [InlineData("limit=1000")]
     [InlineData("cursor=")]

@@ -21,7 +21,7 @@ public sealed class BodyBudgetTests(ClusterFixture cluster)
         try
         {
             (await cluster.Api.PutAsync(Routes.Key("slow/small"), """{"value":1}""")).Ok();
-            (await cluster.Api.PutAsync(Routes.Key("slow/large"), Padded("""{"value":1,"other":"?"}"""))).Ok();
+            (await cluster.Api.PutAsync(Routes.Key("slow/large"), Padded("""{"value":1?}"""))).Ok();
         }
         finally
         {
@@ -35,12 +35,12 @@ public sealed class BodyBudgetTests(ClusterFixture cluster)
         var path = Routes.Lock("padded");
         var held = (await cluster.Api.PostAsync($"{path}/acquire", """{"owner":"holder"}""")).Ok();
         var waiting = Enumerable.Range(0, Clients)
-            .Select(i => cluster.Api.PostAsync($"{path}/acquire", Padded($$"""{"owner":"w{{i}}","mode":"shared","waitMs":60000,"padding":"?"}""")))
+            .Select(i => cluster.Api.PostAsync($"{path}/acquire", Padded($$"""{"owner":"w{{i}}","mode":"shared","waitMs":60000?}""")))
             .ToList();
         await Eventually.HoldsAsync(async () =>
             waiting.Exists(request => request.IsCompleted) || (await cluster.Api.GetAsync(path)).Ok()["waiters"].GetArrayLength() == Clients);
 
-        (await cluster.Api.PutAsync(Routes.Key("padded"), Padded("""{"value":1,"other":"?"}"""))).Ok();
+        (await cluster.Api.PutAsync(Routes.Key("padded"), Padded("""{"value":1?}"""))).Ok();
         (await cluster.Api.PostAsync($"{path}/release", $$"""{"owner":"holder","fencingToken":{{held["fencingToken"].GetInt64()}}}""")).Ok();
 
         Assert.All(await Task.WhenAll(waiting), answer => answer.Ok());
@@ -77,7 +77,7 @@ public sealed class BodyBudgetTests(ClusterFixture cluster)
         return (status, JsonElement.Parse(line ?? "{}"));
     }
 
-    private static string Padded(string body) => body.Replace("?", new string('x', Large), StringComparison.Ordinal);
+    private static string Padded(string body) => body.Replace("?", new string(' ', Large), StringComparison.Ordinal);
 
     /// <summary>Announces a large body, and sends its beginning.</summary>
     private async Task<TcpClient> BeginAsync()

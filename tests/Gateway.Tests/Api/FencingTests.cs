@@ -89,7 +89,8 @@ public sealed class FencingTests(ClusterFixture cluster)
         (await cluster.Api.PostAsync($"{queue}/messages", """{"messages":[{"body":1}]}""")).Ok();
         var stale = await AcquireAsync("slow");
         var message = (await cluster.Api.PostAsync($"{queue}/dequeue", """{"max":1}""", Fence(stale))).Ok()["messages"][0];
-        var receipts = $$"""{"receipts":["{{message.GetProperty("receipt").GetString()}}"],"visibilityMs":600000}""";
+        var extension = action == "extend" ? ",\"visibilityMs\":600000" : "";
+        var receipts = $$"""{"receipts":["{{message.GetProperty("receipt").GetString()}}"]{{extension}}}""";
         (await cluster.Api.DeleteAsync(Routes.Lock(_lock))).Ok();
         var token = await AcquireAsync("next");
 

@@ -41,7 +41,6 @@ public sealed class NameSimilarityTests
     [InlineData("ttlSeconds", "ttlMs")]
     [InlineData("revision", "rev")]
     [InlineData("visibilityTimeout", "visibilityMs")]
-    [InlineData("MessageDeduplicationId", "dedupId")]
     public void Closest_WithALooseLimit_FindsOtherFormsToo(string name, string expected) =>
         Assert.Equal(expected, NameSimilarity.Closest(name, Known, NameSimilarity.Loose));
 

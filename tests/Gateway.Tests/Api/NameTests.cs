@@ -53,7 +53,7 @@ public sealed partial class NameTests(ClusterFixture cluster)
     [InlineData("/api/v1/kv/a%252Fb", "a%2Fb")]
     [InlineData("/api/v1/kv/a+b%20c", "a+b c")]
     [InlineData("/API/V1/KV/Case", "Case")]
-    [InlineData("/api/v1/kv/query?note=a%2Fb", "query")]
+    [InlineData("/api/v1/kv/query?region=%6Cocal", "query")]
     public async Task Key_EncodedInAnyWay_IsDecodedOnce(string path, string name) =>
         Assert.Equal(name, (await cluster.Api.PutAsync(path, """{"value":1}""")).Ok()["key"].GetString());
 
@@ -67,7 +67,7 @@ public sealed partial class NameTests(ClusterFixture cluster)
 
         var host = cluster.Address.Authority;
         await stream.WriteAsync(Encoding.ASCII.GetBytes(
-            $"GET http://{host}{Routes.Key("abs%2Fb")}?x=%2F HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n"));
+            $"GET http://{host}{Routes.Key("abs%2Fb")}?region=%6Cocal HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n"));
         var answer = await new StreamReader(stream).ReadToEndAsync();
 
         Assert.StartsWith("HTTP/1.1 200", answer, StringComparison.Ordinal);

@@ -65,14 +65,6 @@ public sealed class KvTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Put_MembersThatNobodyKnows_AreIgnored()
-    {
-        (await PutAsync("more", """{"other":{"value":1},"value":2,"list":[{"value":3}]}""")).Ok();
-
-        Assert.Equal(2, (await GetAsync("more")).Ok()["value"].GetInt32());
-    }
-
-    [Fact]
     public async Task Put_NearlyAsLargeAsAllowed_IsReadBackWhole()
     {
         var text = new string('x', 1_000_000);

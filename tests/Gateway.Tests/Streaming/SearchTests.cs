@@ -69,7 +69,7 @@ public sealed class SearchTests(RecordGateways gateways) : RecordTestBase(gatewa
 
         var sent = (await SendAsync(shown[0])).Ok();
 
-        Assert.DoesNotContain("keyBase64", string.Concat(sent.Headers.GetValues("Warning")));
+        Assert.Empty(sent.Headers.Warning);
         var copies = (await First.SearchSystemMessagesAsync(Events, Topic, header: "a")).Items;
         var copy = Assert.Single(copies, each => each.Position != shown[0].Position);
         Assert.Equal(("AAAAAAHIAQ==", false, 4), (copy.KeyBase64, copy.IsTombstone, copy.Bytes));

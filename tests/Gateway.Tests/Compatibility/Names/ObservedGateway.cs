@@ -138,7 +138,7 @@ public sealed class ObservedGateway : IAsyncLifetime
             await api.PutAsync("/api/v1/queues/mail", "{}"),
             await api.PostAsync("/api/v1/queues/mail/messages", """{"messages":[{"body":1}]}"""),
             await api.PutAsync("/api/v1/workflows/orders", """{"steps":[{"name":"charge"}]}"""),
-            await api.PutAsync("/api/v1/cache/page:1", """{"value":1,"comment":"is ignored and counted"}"""),
+            await api.PutAsync("/api/v1/cache/page:1", """{"value":1}"""),
             await api.PutAsync(
                 Routes.AlertRule("pins-a-lock"), """{"severity":"info","advice":"None.","expression":"quorate_lock_held_seconds{lock=\"cron\"} > 60"}"""),
             await api.PostAsync("/api/v1/elections/scheduler/campaign", """{"candidate":"worker-1"}"""),
