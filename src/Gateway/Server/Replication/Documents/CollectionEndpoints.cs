@@ -79,7 +79,7 @@ internal static class CollectionEndpoints
     }
 
     /// <summary>
-    /// Until an upgrade is finalized, the log cannot store the choice. The collection then keeps its losers.
+    /// Below log format 12, the log cannot store the choice. The collection then keeps its losers.
     /// </summary>
     private static async Task<CollectionCreate> SupportedAsync(
         CollectionCreate command, ClusterClient cluster, CancellationToken cancel)
