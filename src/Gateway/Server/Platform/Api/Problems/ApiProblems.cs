@@ -103,7 +103,10 @@ internal static class ApiProblems
         Status408RequestTimeout => new(BodyTimeout, "The body arrived too slowly, and nothing was changed. Send the request again.") { Field = Body },
         Status413PayloadTooLarge => new(PayloadTooLarge, "The body is larger than this gateway accepts (Gateway:MaxPayloadBytes).") { Field = Body },
         Status415UnsupportedMediaType =>
-            new(UnsupportedMediaType, "Send the body in UTF-8, as Content-Type: application/json.") { Field = HeaderNames.ContentType },
+            new(UnsupportedMediaType, "Send the body in UTF-8, as Content-Type: application/json.")
+            {
+                Field = HeaderNames.ContentType,
+            },
         _ => null,
     };
 
