@@ -35,20 +35,8 @@ internal sealed class Doctor(Call call)
         call.Exit = _findings.Exists(each => each.Result == ProblemSeverities.Critical) ? Exit.Failed : Exit.Done;
         if (call.Get(Bundle) is { } path)
         {
-            await SaveBundleAsync(path);
+            await PrivateFile.ReplaceAsync(path, WriteBundleAsync);
         }
-    }
-
-    private async Task SaveBundleAsync(string path)
-    {
-        if (KeyTransferCommands.FileToReplace(path) is { } file)
-        {
-            await PrivateFile.WriteAsync(file, WriteBundleAsync);
-            return;
-        }
-
-        await using var device = PrivateFile.Create(path);
-        await WriteBundleAsync(device);
     }
 
     private async Task WriteBundleAsync(Stream file)

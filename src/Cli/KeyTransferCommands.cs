@@ -1,4 +1,3 @@
-using Quorate.Node.Storage;
 
 using static Quorate.Cli.Syntax;
 
@@ -9,7 +8,7 @@ internal static class KeyTransferCommands
 {
     private static readonly Argument<string> Prefix = Word("prefix", "Default: all keys.", isOptional: true);
     private static readonly Argument<string> Source = Word("file", "A JSON file. Default: the standard input.", isOptional: true);
-    private static readonly Option<string> Target = Flag<string>("--file", "Replace this file once the export is complete. Default: the standard output.");
+    private static readonly Option<string> Target = Flag<string>("--file", "Replace this file once the export is complete. Only you can read it. Default: the standard output.");
     private static readonly Option<bool> DryRun = Flag<bool>("--dry-run", "Show the changes and what would prevent them, without applying them.");
     private static readonly Option<string> StripPrefix = Flag<string>("--strip-prefix", "Remove this prefix from every key. All keys must have it.");
     private static readonly Option<string> AddPrefix = Flag<string>("--add-prefix", "Prepend this prefix to every key.");
@@ -28,52 +27,22 @@ internal static class KeyTransferCommands
 
     private static async Task ExportAsync(Call call)
     {
-        var path = call.Get(Target) is { } given and not "-" ? given : null;
-        var file = path is null ? null : FileToReplace(path);
-        var partial = file is null ? null : $"{file}.{Environment.ProcessId}.tmp";
-        try
+        KeyExport done = null!;
+        if (call.Get(Target) is { } path and not "-")
         {
-            KeyExport done;
-            var output = path is null
-                ? Console.OpenStandardOutput()
-                : Disk.Open(partial ?? path, FileMode.Create, FileAccess.Write, isPrivate: false);
-            await using (output)
-            {
-                done = await KeyExport.WriteAsync(call.Client, call.Get(Prefix) ?? "", output, Progress("Read"), call.Stop);
-                if (partial is not null)
-                {
-                    Disk.Sync((FileStream)output);
-                }
-            }
-
-            if (partial is not null)
-            {
-                if (!OperatingSystem.IsWindows() && File.Exists(file))
-                {
-                    File.SetUnixFileMode(partial, File.GetUnixFileMode(file));
-                }
-
-                Disk.Move(partial, file!);
-                Disk.SyncName(file!);
-            }
-
-            Call.Complain($"Keys exported: {done.Exported}.{(done.SessionKeys > 0 ? $" Skipped because they belong to a session: {done.SessionKeys}." : "")}");
+            await PrivateFile.ReplaceAsync(path, WriteAsync);
         }
-        finally
+        else
         {
-            if (File.Exists(partial))
-            {
-                Disk.Delete(partial);
-            }
+            await using var output = Console.OpenStandardOutput();
+            await WriteAsync(output);
         }
+
+        Call.Complain($"Keys exported: {done.Exported}.{(done.SessionKeys > 0 ? $" Skipped because they belong to a session: {done.SessionKeys}." : "")}");
+
+        async Task WriteAsync(Stream stream) =>
+            done = await KeyExport.WriteAsync(call.Client, call.Get(Prefix) ?? "", stream, Progress("Read"), call.Stop);
     }
-
-    /// <summary>The file at the end of a path's symbolic links. Null for a device or pipe, which has no length and must be written in place.</summary>
-    internal static string? FileToReplace(string path) => new FileInfo(path) switch
-    {
-        { Exists: false } => path,
-        var file => (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo { Exists: true, Length: > 0 } target ? target.FullName : null,
-    };
 
     private static async Task ImportAsync(Call call)
     {

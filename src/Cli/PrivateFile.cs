@@ -5,8 +5,6 @@ namespace Quorate.Cli;
 /// <summary>Files for this user's eyes only.</summary>
 internal static class PrivateFile
 {
-    public static FileStream Create(string path) => Open(path, FileMode.Create, isPrivate: true);
-
     /// <summary>For a file that must never replace another.</summary>
     public static FileStream CreateNew(string path, bool isPrivate = true) => Path.Exists(path)
         ? throw new ExitException(Exit.Conflict, $"{path} already exists. Choose another name.")
@@ -36,6 +34,42 @@ internal static class PrivateFile
         }
     }
 
+    /// <summary>Writes to a path that the user has named, which can be a symbolic link, a device or a pipe.</summary>
+    public static async Task ReplaceAsync(string path, Func<Stream, Task> write)
+    {
+        if (FileToReplace(path) is { } file)
+        {
+            await WriteAsync(file, write);
+            return;
+        }
+
+        await using var output = Create(path);
+        await write(output);
+        await output.FlushAsync();
+
+        // An empty file differs from a device only now, and still has the mode with which it was created.
+        if (!OperatingSystem.IsWindows() && output.CanSeek && RandomAccess.GetLength(output.SafeFileHandle) > 0)
+        {
+            File.SetUnixFileMode(output.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+    }
+
+    /// <summary>
+    /// The file at the end of a path's symbolic links. Null for a device or pipe, which has no length and must be written
+    /// in place.
+    /// </summary>
+    private static string? FileToReplace(string path)
+    {
+        var file = new FileInfo(path);
+        if (!file.Exists)
+        {
+            return path;
+        }
+
+        var target = file.ResolveLinkTarget(returnFinalTarget: true) ?? file;
+        return target is FileInfo { Exists: true, Length: > 0 } ? target.FullName : null;
+    }
+
     private static void Rename(string partial, string path)
     {
         try
@@ -48,6 +82,8 @@ internal static class PrivateFile
             throw new ExitException(code, $"Cannot write {path}: {error.Message}");
         }
     }
+
+    private static FileStream Create(string path) => Open(path, FileMode.Create, isPrivate: true);
 
     private static FileStream Open(string path, FileMode mode, bool isPrivate)
     {

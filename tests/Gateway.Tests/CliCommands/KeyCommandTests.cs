@@ -72,4 +72,21 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
 
         Assert.Equal("[]\n[]\n", outcome.Succeeded());
     }
+
+    [LinuxFact(Needs.Shell)]
+    [Trait("Category", "Slow")]
+    public async Task Export_IsReadableOnlyByItsOwner_WhateverItReplaces()
+    {
+        var outcome = await Shell.RunAsync("""
+            umask 022
+            echo old > earlier.json
+            touch empty.json
+            for file in new.json earlier.json empty.json; do
+                quorate kv export cli-none/ --file $file
+                stat -c %a $file
+            done
+            """);
+
+        Assert.Equal("600\n600\n600\n", outcome.Succeeded());
+    }
 }
