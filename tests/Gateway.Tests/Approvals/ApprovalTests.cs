@@ -261,6 +261,10 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
     [Theory]
     [InlineData("--Approvals:Operations=forceRelease,deleteKey,runBatch", "'forceRelease'", "'deleteKey'", "'runBatch'")]
     [InlineData("--Approvals:Operations=purgeQueue --Auth:Mode=None", "requires authentication")]
+    [InlineData(
+        "--Approvals:Operations=purgeQueue --Auth:Mode=Tokens --Auth:Oidc:ClientId=c --Auth:Jwt:Audience=a "
+        + "--Auth:Oidc:Authority=https://login.microsoftonline.com/t/v2.0 --Auth:Jwt:Authority=https://sts.windows.net/t/",
+        "Auth:Oidc:SubjectClaim=oid", "Auth:Jwt:SubjectClaim=oid")]
     public async Task Start_WithWhatCannotWork_SaysSo(string settings, params string[] problems)
     {
         var error = await Assert.ThrowsAsync<StartupException>(() => ClusterFixture.StartAsync(settings.Split(' ')));

@@ -7,6 +7,30 @@ internal static class ProviderConfiguration
     public const string Oidc = "Auth:Oidc";
     public const string Groups = "Auth:Groups";
 
+    /// <summary>The domains of Entra ID, with those of its national clouds and of External ID.</summary>
+    private static readonly string[] EntraDomains =
+    [
+        "microsoftonline.com", "microsoftonline.us", "microsoftonline.cn", "login.microsoft.com", "sts.windows.net",
+        "login.windows.net", "login.chinacloudapi.cn", "sts.chinacloudapi.cn", "ciamlogin.com",
+    ];
+
+    /// <summary>
+    /// The settings that must be <c>oid</c>, and are not. Entra ID gives a person another <c>sub</c> for each
+    /// application, so one person could count as two.
+    /// </summary>
+    public static List<string> AmbiguousSubjects(IConfiguration configuration)
+    {
+        (string Section, TextSetting Claim)[] providers =
+            [(Oidc, GatewaySettings.OidcSubjectClaim), (Jwt, GatewaySettings.JwtSubjectClaim)];
+        var ambiguous =
+            from provider in providers
+            let host = $".{AuthorityOf(configuration, provider.Section)?.Host}"
+            where EntraDomains.Any(domain => host.EndsWith($".{domain}", StringComparison.Ordinal))
+            where provider.Claim.Read(configuration) != "oid"
+            select provider.Claim.Key;
+        return [.. ambiguous];
+    }
+
     /// <returns>Null where none is configured.</returns>
     public static Uri? AuthorityOf(IConfiguration configuration, string section) =>
         Uri.TryCreate(configuration[$"{section}:Authority"], UriKind.Absolute, out var authority) ? authority : null;

@@ -85,12 +85,10 @@ internal static partial class Providers
         }
     }
 
-    /// <summary>Entra ID gives a person another <c>sub</c> for each application, so one person could approve their own request.</summary>
+    /// <summary>With the two-person rule, such a gateway does not start.</summary>
     public static void WarnOfPairwiseSubjects(IConfiguration configuration, ILogger logger)
     {
-        string[] sections = [ProviderConfiguration.Oidc, ProviderConfiguration.Jwt];
-        if (sections.All(section => ProviderConfiguration.AuthorityOf(configuration, section)?.Host is "login.microsoftonline.com" or "sts.windows.net")
-            && (GatewaySettings.OidcSubjectClaim.Read(configuration), GatewaySettings.JwtSubjectClaim.Read(configuration)) is not ("oid", "oid"))
+        if (ProviderConfiguration.AmbiguousSubjects(configuration).Count > 0)
         {
             PairwiseSubjects(logger);
         }
@@ -179,6 +177,6 @@ internal static partial class Providers
     private static partial void NotAnswered(ILogger logger, string problem);
 
     [LoggerMessage(3262, LogLevel.Warning,
-        "With Entra ID, one person can count as two for approvals. Set Auth:Oidc:SubjectClaim and Auth:Jwt:SubjectClaim to oid.")]
+        "With Entra ID, one person can count as two voters of a proposal. Set Auth:Oidc:SubjectClaim and Auth:Jwt:SubjectClaim to oid.")]
     private static partial void PairwiseSubjects(ILogger logger);
 }

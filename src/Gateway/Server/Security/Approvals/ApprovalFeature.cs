@@ -82,6 +82,13 @@ internal static class ApprovalFeature
                 + $"with {GatewayConfiguration.ModeKey}={GatewayConfiguration.None}, the requester and the approver cannot be distinguished.");
         }
 
+        if (rules.Operations.Count > 0)
+        {
+            errors.AddRange(ProviderConfiguration.AmbiguousSubjects(app.Configuration).Select(key =>
+                $"{GatewaySettings.ApprovalOperations.Key} requires {key}=oid with Entra ID. "
+                + "Otherwise one person can count as both the requester and an approver."));
+        }
+
         if (errors.Count > 0)
         {
             throw new StartupException(errors);
