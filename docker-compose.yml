@@ -96,13 +96,14 @@ services:
     <<: *gateway
     # A new gateway's id begins with its host name.
     hostname: gateway1
+    # A container's output is no terminal. Remove this line if others can read your containers' logs.
+    environment: { <<: *gateway-environment, Auth__SignInLink: "true" }
     # The name in the gateways' certificate, for `seed`.
     networks: { default: { aliases: [gateway] } }
     volumes: ["gateway1:/data", "gateway-secrets:/secrets:ro"]
   gateway2:
     <<: *gateway
     hostname: gateway2
-    environment: { <<: *gateway-environment, Auth__SignInLink: "false" }
     volumes: ["gateway2:/data", "gateway-secrets:/secrets:ro"]
   proxy:
     <<: *stop

@@ -14,7 +14,7 @@ public sealed class NativeCommandLineTests
             export PATH=$PWD/released:$PATH DOTNET_ROOT=$PWD/released QUORATE_URL=http://127.0.0.1:{FreePort.Next()}
             export DOTNET_BUNDLE_EXTRACT_BASE_DIR=$PWD/server
             quorate dev --urls $QUORATE_URL {string.Join(' ', Gateway.WithDefaults([]))} > banner & server=$!
-            until grep -qs /sign-in/ banner && [ -s dev/curlrc ]; do kill -0 $server; sleep 0.1; done
+            until grep -qs admin-token banner && [ -s dev/curlrc ]; do kill -0 $server; sleep 0.1; done
             export QUORATE_TOKEN=$(cat dev/admin-token)
             await sh -c 'quorate status | grep "3 of 3 voters"'
             [ $(curl -sSf $QUORATE_URL/_framework/blazor.web.js | wc -c) -gt 1000 ]

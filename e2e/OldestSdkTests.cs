@@ -30,7 +30,7 @@ public sealed class OldestSdkTests
             set -m
             SharedCompilationId=quorate-$$ {{command}} -- --demo --urls $url > log 2>&1 &
             trap "cat log; kill -9 -- -$!; wait" EXIT
-            until grep -qs /sign-in/ log && [ -s data/curlrc ]; do kill -0 $!; sleep 0.2; done
+            until grep -qs admin-token log && [ -s data/curlrc ]; do kill -0 $!; sleep 0.2; done
 
             curl -sSf --retry 5 -K data/curlrc $url/api/v1/locks/first/acquire --json '{"owner": "newcomer", "ttlMs": 600000}'
             curl -sSf --retry 5 -c cookies $url{{Routes.SignIn}} -d token=$(cat data/admin-token)

@@ -26,7 +26,9 @@ internal sealed class Gateway : IAsyncDisposable
     {
         _assembly = assembly;
         _data = Path.Combine(_directory.Path, "data");
-        _arguments = ["--data", _data, .. WithDefaults([.. arguments.Where(argument => argument != OwnProcess)])];
+
+        // The output is no terminal.
+        _arguments = ["--data", _data, "--Auth:SignInLink=true", .. WithDefaults([.. arguments.Where(argument => argument != OwnProcess)])];
         if (Look.WantsPictures)
         {
             WriteFixedId();

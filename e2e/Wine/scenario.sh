@@ -32,7 +32,7 @@ shows() { [[ $(api "$1") = *"$2"* ]]; }
 
 start_gateway() { # data directory, options
   : >gateway.log
-  wine64 "$PROGRAMS/Quorate.Gateway.exe" --urls "$QUORATE_URL" --data "$@" >>gateway.log 2>&1 &
+  wine64 "$PROGRAMS/Quorate.Gateway.exe" --urls "$QUORATE_URL" --Auth:SignInLink=true --data "$@" >>gateway.log 2>&1 &
   gateway=$!
   await grep 'console  ' gateway.log
   await test -s "$1/admin-token"

@@ -8,7 +8,7 @@ internal static class Banner
     /// <summary>Empty in a log, where Ctrl+C stops only the program that shows it.</summary>
     public static string StopHint => Console.IsOutputRedirected ? "" : "Press Ctrl+C to stop; the data is kept.";
 
-    public static string Text(RegionSet regions, IEnumerable<string> urls, IConfiguration configuration, string? signIn, ConsortiumView? consortium = null)
+    public static string Text(RegionSet regions, IEnumerable<string> urls, IConfiguration configuration, ISignInLinks? links, ConsortiumView? consortium = null)
     {
         var isAllInOne = regions.First.Options.IsAllInOne;
         var version = typeof(Banner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0];
@@ -21,10 +21,28 @@ internal static class Banner
             {string.Join(Environment.NewLine, consortium is null ? regions.Served.Select(region => Nodes(region, regions.Options)) : Members(consortium))}
               data     {(isAllInOne || consortium is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
               API      {Api(url, configuration)}    (reference at {url}/swagger)
-              console  {url}{(signIn is null ? "" : $"{signIn}    (single-use sign-in link, valid for 10 minutes)")}
+              console  {ConsoleAddress(url, configuration, links, isTerminal: !Console.IsOutputRedirected)}
             {StopHint}
 
             """;
+    }
+
+    /// <summary>The console's address, and how to sign in. A link is a credential, so by default no log gets one.</summary>
+    /// <param name="links">Null without authentication.</param>
+    public static string ConsoleAddress(string url, IConfiguration configuration, ISignInLinks? links, bool isTerminal)
+    {
+        if (links is null)
+        {
+            return url;
+        }
+
+        if (GatewaySettings.SignInLink.Find(configuration) ?? isTerminal)
+        {
+            return $"{url}{links.MakeLink()}    (single-use sign-in link, valid for 10 minutes)";
+        }
+
+        var file = Path.Combine(GatewayConfiguration.DataDirectory(configuration), "admin-token");
+        return $"{url}    (sign in with the token in {file})";
     }
 
     /// <summary>A command if it works where the banner is read. Otherwise only the address.</summary>

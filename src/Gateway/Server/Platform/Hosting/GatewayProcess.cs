@@ -44,7 +44,7 @@ internal static class GatewayProcess
                 app.Services.GetRequiredService<RegionSet>(),
                 app.Urls,
                 app.Configuration,
-                app.Services.GetService<ISignInLinks>()?.MakeLink(),
+                app.Services.GetService<ISignInLinks>(),
                 app.Services.GetService<IConsortium>()?.View));
             using var idleMemory = new IdleMemory(IdleBytesPerSecond, MaxIdlePause);
             return await WaitForExitAsync(app);

@@ -25,11 +25,7 @@ internal static partial class AccessFeature
             services.AddHostedService(provider => provider.GetRequiredService<EndedSessions>());
             UserSignIn.Register(services);
             services.AddSingleton<SignIn>().AddHostedService<KeptAccess>().AddHostedService<FirstAccount>();
-            if (GatewaySettings.SignInLink.Read(builder.Configuration))
-            {
-                services.AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>());
-            }
-
+            services.AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>());
             services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie(cookie =>
             {
                 cookie.Cookie.Name = "quorate";

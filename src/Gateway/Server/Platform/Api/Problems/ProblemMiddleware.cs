@@ -81,7 +81,9 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
             return problem;
         }
 
-        ProblemLog.Unexpected(logger, context.Request.Method, context.Request.Path, ProblemResult.TraceIdOf(context), error);
+        // The path of a sign-in link or an invitation is a credential.
+        var path = context.Request.Path.StartsWithSegments(Routes.SignIn) ? new(Routes.SignIn) : context.Request.Path;
+        ProblemLog.Unexpected(logger, context.Request.Method, path, ProblemResult.TraceIdOf(context), error);
         return ApiProblems.Unexpected();
     }
 }

@@ -142,7 +142,9 @@ internal static class GatewaySettings
         "Tokens or None", text => text is "Tokens" or GatewayConfiguration.None);
 
     public static readonly FlagSetting SignInLink = new(
-        "Auth:SignInLink", true, "Print a single-use sign-in link at startup. The link works only at this gateway.");
+        "Auth:SignInLink", null,
+        "Print a single-use sign-in link at startup. With `true`, every reader of the log can sign in as `admin`.")
+    { DefaultNote = "Only to a terminal" };
 
     public static readonly NumberSetting AdminTokenTtl = new(
         "Auth:AdminTokenTtl", Milliseconds, null, 3000, 86_400_000,
