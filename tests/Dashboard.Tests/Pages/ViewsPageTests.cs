@@ -48,7 +48,7 @@ public class ViewsPageTests : ConsoleContext
     }
 
     [Fact]
-    public void Channel_ThatIsReplaced_KeepsItsKind()
+    public void Channel_ThatIsReplaced_KeepsItsKind_AndGetsNoErrorTexts()
     {
         var stored = new AlertChannelView("team", AlertChannelKinds.Webhook, "example.org", "info") { IsStored = true };
         Gateway.List(Routes.AlertChannels, () => (AlertChannelView[])[stored]);
@@ -62,6 +62,7 @@ public class ViewsPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Contains(
             Gateway.Requests, request => request.Body?.Contains("\"kind\":\"webhook\"") == true));
+        Assert.Contains(Gateway.Requests, request => request.Body?.Contains("\"errorTexts\":false") == true);
     }
 
     [Fact]

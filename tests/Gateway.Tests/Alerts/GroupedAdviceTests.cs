@@ -78,6 +78,7 @@ public sealed class GroupedAdviceTests
         var group = ProblemGrouping.LedByFirst([.. alerts.Select(alert => alert.Problem)]);
         var due = alerts.Select(alert => new DueAlert(null!, alert, null, alert.State)).ToList();
 
-        return [.. GroupedNotification.Compose(group, due, origin).Body.Where(line => !line.StartsWith('•'))];
+        return [.. GroupedNotification.Compose(group, due, origin, quotesErrors: false).Body
+            .Where(line => !line.StartsWith('•'))];
     }
 }

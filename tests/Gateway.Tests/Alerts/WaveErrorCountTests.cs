@@ -31,7 +31,8 @@ public sealed class WaveErrorCountTests
         };
         var due = new DueAlert(null!, alert, null, alert.State);
 
-        var notification = GroupedNotification.Compose(ProblemGrouping.LedByFirst([problem]), [due], origin);
+        var notification = GroupedNotification.Compose(
+            ProblemGrouping.LedByFirst([problem]), [due], origin, quotesErrors: true);
 
         Assert.Equal(line, Assert.Single(notification.Details));
     }

@@ -63,13 +63,12 @@ public sealed class IncidentRecordTests : IDisposable
             _time.Register,
             "--Auth:Mode=Tokens",
             "--Cluster:Embedded:Nodes=1",
-            $"--Alerts:Channels=chat chat {_receiver.Address}chat\npager pagerduty {_pager.Address()}\n"
-            + $"file chat {_receiver.Address}file errorTexts=false");
+            $"--Alerts:Channels=chat chat {_receiver.Address}chat errorTexts=true\n"
+            + $"pager pagerduty {_pager.Address()}\nfile chat {_receiver.Address}file");
         _http.BaseAddress = cluster.Address;
         var admin = new QuorateClient(_http, cluster.Token);
         await admin.PutSystemAsync("shop", $"redis://{redis.Address}?allow=retry-jobs&payloads={payloads}");
         var quiet = new PutAlertChannelRequest(AlertChannelKinds.Webhook, $"{_receiver.Address}quiet");
-        await admin.PutAlertChannelAsync("quiet", quiet with { ErrorTexts = false });
         await admin.PutAlertChannelAsync("quiet", quiet);
         await admin.PutAccountAsync("vera", ["viewer"]);
         var viewer = new QuorateClient(_http, (await admin.IssueTokenAsync("vera")).Token);

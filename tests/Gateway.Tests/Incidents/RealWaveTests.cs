@@ -19,8 +19,8 @@ public sealed class RealWaveTests : IAsyncLifetime
     {
         _cluster = await ClusterFixture.StartAsync(
             "--Cluster:Embedded:Nodes=1",
-            $"--Alerts:Channels=hook webhook {_receiver.Address}hook\nchat chat {_receiver.Address}chat\n"
-            + $"plain webhook {_receiver.Address}plain errorTexts=false");
+            $"--Alerts:Channels=hook webhook {_receiver.Address}hook errorTexts=true\n"
+            + $"chat chat {_receiver.Address}chat errorTexts=true\nplain webhook {_receiver.Address}plain");
         _http.BaseAddress = _cluster.Address;
     }
 
@@ -36,7 +36,7 @@ public sealed class RealWaveTests : IAsyncLifetime
     {
         await using var redis = await RedisServer.StartAsync();
         await FailAsync(redis, "old", 90, DateTimeOffset.UtcNow.AddDays(-20), "Disk full");
-        await Client.PutSystemAsync("jobs", $"redis://{redis.Address}");
+        await Client.PutSystemAsync("jobs", $"redis://{redis.Address}?payloads=open");
         var old = await SentAsync(ProblemKinds.JobsFailed, 1);
         Assert.EndsWith("has 90 failed jobs, the last 20 days ago.", old.Problem.Message);
 
@@ -101,6 +101,8 @@ public sealed class RealWaveTests : IAsyncLifetime
         var letters = await SentAsync(ProblemKinds.DeadLetters, 2);
         Assert.Equal("Queue 'mail' has 41 dead letters, after 40 new failures within 1 minute.", letters.Problem.Message);
         Assert.Contains(_receiver.Bodies("/chat"), body => body.Contains("Error of 1 run: work: No stock."));
+        await SentAsync(ProblemKinds.RunsFailed, 1, "/plain");
+        Assert.DoesNotContain("No stock", string.Concat(_receiver.Bodies("/plain")));
     }
 
     /// <summary>Writes the keys as BullMQ does, because no worker can fail a job in the past.</summary>

@@ -151,7 +151,8 @@ internal sealed class AlertSender(
     private async Task SendAsync(QueuedNotification queued, List<Item> own, CancellationToken cancel)
     {
         var channel = queued.Channel;
-        var notification = GroupedNotification.Compose(queued.Group, own.ConvertAll(item => item.Alert), origin);
+        var notification = GroupedNotification.Compose(
+            queued.Group, own.ConvertAll(item => item.Alert), origin, channel.QuotesErrors);
 
         // A retry continues after the keys that the pager has accepted.
         var done = own.SelectMany(item => item.Delivery.Keys).Concat(queued.DoneKeys).ToHashSet();

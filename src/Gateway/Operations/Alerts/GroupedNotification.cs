@@ -13,10 +13,18 @@ internal static class GroupedNotification
     private const int MaxOutcomes = 3;
 
     /// <param name="due">The alerts to report. They have the same state.</param>
-    public static Notification Compose(ProblemGroup group, IReadOnlyList<DueAlert> due, AlertOrigin origin)
+    /// <param name="quotesErrors">As <see cref="AlertChannel.QuotesErrors"/>.</param>
+    public static Notification Compose(
+        ProblemGroup group, IReadOnlyList<DueAlert> due, AlertOrigin origin, bool quotesErrors)
     {
         var isPartial = due[0].Next == AlertRecord.PartlyResolved;
         var notification = Describe(group, [.. due.Select(each => each.View)], origin, isPartial ? "partly resolved" : null);
+        if (!quotesErrors)
+        {
+            notification = notification with { Alerts = [.. notification.Alerts.Select(ErrorTexts.Remove)] };
+            due = [.. due.Select(each => each with { View = ErrorTexts.Remove(each.View) })];
+        }
+
         var alerts = notification.Alerts.Zip(due, (alert, each) => alert with
         {
             Evidence = alert.Evidence is not { } evidence ? null : evidence with

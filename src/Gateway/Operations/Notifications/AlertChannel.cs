@@ -41,6 +41,9 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
     public bool IsForPeople =>
         _view.Kind is not (AlertChannelKinds.Webhook or AlertChannelKinds.GroupedWebhook or AlertChannelKinds.Alertmanager);
 
+    /// <summary>Error texts can quote customer data, so a channel receives them only if it asks for them.</summary>
+    public bool QuotesErrors => View.ErrorTexts == true;
+
     /// <summary>Whether the receiver keeps one item for each incident, which is opened, acknowledged and resolved.</summary>
     public bool FollowsIncidents => _view.Kind == AlertChannelKinds.PagerDuty;
 

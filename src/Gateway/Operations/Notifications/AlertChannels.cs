@@ -12,7 +12,7 @@ internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
 
     public IReadOnlyList<AlertChannel> All { get; private set; } = configured;
 
-    /// <summary>Reads one channel per line: <c>name kind address [minimum severity] [view=NAME] [errorTexts=false]</c>.</summary>
+    /// <summary>Reads one channel per line: <c>name kind address [minimum severity] [view=NAME] [errorTexts=true]</c>.</summary>
     /// <exception cref="StartupException">Names each invalid line by its number, because addresses contain secrets.</exception>
     public static AlertChannels Read(IConfiguration configuration)
     {
@@ -47,7 +47,7 @@ internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
         if ((view is null ? words : words[..^1]) is not [var name, var kind, var text, .. { Length: <= 1 } rest])
         {
             return "Expected a name, a kind, an address without spaces and, optionally, a minimum severity. The last word can be view=NAME. "
-                + $"The line can also have {WithoutErrorTexts}.";
+                + $"The line can also have {WithErrorTexts}.";
         }
 
         var severity = rest.FirstOrDefault(ProblemSeverities.Warning);

@@ -110,7 +110,7 @@ internal sealed class ChannelPlan(
 
         return due with
         {
-            View = AlertOutcome.Of(channel.View.ErrorTexts == false ? view : records.ForChannels(incident, view)),
+            View = AlertOutcome.Of(channel.QuotesErrors ? records.ForChannels(incident, view) : view),
             Repairs = [.. incident?.RepairsOf([view]).Select(IncidentRecords.WithoutAccount) ?? []],
             Caveats = [.. CaveatsOf(alert)],
         };
@@ -119,7 +119,7 @@ internal sealed class ChannelPlan(
     /// <summary>The message about a wave quotes that wave's errors.</summary>
     private DueAlert WithErrors(DueAlert due, Incident? incident)
     {
-        if (due.View.Problem.Failures?.NewSince is not { } since || channel.View.ErrorTexts == false)
+        if (due.View.Problem.Failures?.NewSince is not { } since || !channel.QuotesErrors)
         {
             return due;
         }

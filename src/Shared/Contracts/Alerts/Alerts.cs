@@ -330,7 +330,7 @@ public sealed record AlertChannelView(string Name, string Kind, string Host, str
     public string? View { get; init; }
 
     /// <summary>
-    /// Whether notifications contain the error texts of failed jobs. Absent if it was never set, which counts as true.
+    /// Whether notifications quote error texts. Absent if it was never set, which counts as false.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? ErrorTexts { get; init; }
@@ -374,8 +374,8 @@ public sealed record PutAlertChannelRequest(string Kind, string Address, string?
     public string? View { get; init; }
 
     /// <summary>
-    /// Whether notifications contain the error texts of failed jobs, which can quote customer data. Only systems with
-    /// <c>payloads=open</c> send them. Default: the channel's current value, or true.
+    /// Whether notifications quote the errors of jobs, workflow runs and servers, which can contain customer data. The
+    /// errors of jobs also need a system with <c>payloads=open</c>. Default: the channel's current value, or false.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? ErrorTexts { get; init; }

@@ -134,7 +134,7 @@ public sealed class ConfigCommandTests
             (await site.ConfigAsync("apply", FileOf("right", $"allow=keys,get&payloads={policy}"))).Succeeded();
             (await site.ConfigAsync("diff", FileOf("right", $"payloads={policy}&allow=get,keys"))).Succeeded();
             var exported = (await site.Cluster.QuorateAsync("config export")).Succeeded();
-            Assert.All([$"payloads={policy}", "errorTexts: false"], part => Assert.Contains(part, exported));
+            Assert.All([$"payloads={policy}", "errorTexts: true"], part => Assert.Contains(part, exported));
             var masked = (await site.Admin.GetSystemConnectionAsync("s")).ConnectionString;
             (await site.Cluster.Api.PostAsync($"{Routes.OfSystem("s")}/connection:test", $$"""{"connectionString":"{{masked}}"}""")).Ok();
         }
@@ -157,7 +157,7 @@ public sealed class ConfigCommandTests
             systems:
               s: { connectionString: "redis://quorate:{{password}}@{{redis.Address}}?{{options}}" }
             channels:
-              room: { kind: chat, address: "{{Hook}}", errorTexts: false }
+              room: { kind: chat, address: "{{Hook}}", errorTexts: true }
             """;
     }
 

@@ -1,0 +1,25 @@
+namespace Quorate.Gateway.Notifications;
+
+/// <summary>Removes the texts that jobs, runs, libraries and servers wrote. The gateway cannot know what they quote.</summary>
+internal static class ErrorTexts
+{
+    public static AlertView Remove(AlertView alert)
+    {
+        var plain = alert with { Problem = Remove(alert.Problem), Errors = null };
+        if (alert is { Peak: { } peak, Problem.Info.DetailIsError: true })
+        {
+            plain = plain with { Peak = peak with { Detail = null } };
+        }
+
+        if (alert.Group is not { } group)
+        {
+            return plain;
+        }
+
+        var members = group.Alerts.Select(each => each with { Problem = Remove(each.Problem) });
+        return plain with { Group = group with { Cause = Remove(group.Cause), Alerts = [.. members] } };
+    }
+
+    private static HealthProblem Remove(HealthProblem problem) =>
+        problem.Info.DetailIsError ? problem with { Detail = null } : problem;
+}
