@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Documents;
@@ -49,12 +47,12 @@ internal static class FollowerProcess
     {
         var builder = GatewayHostExtensions.CreateBuilder(args);
 
-        // A replica knows no accounts, whatever the settings that it shares with a gateway say: it serves this machine alone.
+        // A replica has no sign-in and no TLS, whatever settings it shares with a gateway. Its source checks tokens.
         builder.Configuration[GatewayConfiguration.ModeKey] = GatewayConfiguration.None;
         builder.Configuration[GatewayConfiguration.BehindProxyKey] = bool.FalseString;
         if (Listeners.ServeOthers(builder.Configuration))
         {
-            throw new StartupException("A read replica has no accounts and serves only this machine: listen on localhost, 127.0.0.1 or [::1].");
+            throw new StartupException("A read replica serves only this machine: listen on localhost, 127.0.0.1 or [::1].");
         }
 
         var (source, id) = Read(builder.Configuration);
@@ -69,16 +67,21 @@ internal static class FollowerProcess
         services.AddSingleton<BlobSource>(
             provider => new ReplicaBlobSource(provider.GetRequiredService<FollowerWorker>().Blobs!.Chunks));
         services.AddHostedService<FollowerService>();
+        var token = builder.Configuration[TokenKey];
+        if (!string.IsNullOrEmpty(token))
+        {
+            services.AddSingleton(provider => new ReplicaReaders(
+                source, token, directory, TimeProvider.System, provider.GetRequiredService<ILogger<ReplicaReaders>>()));
+            services.AddHostedService(provider => provider.GetRequiredService<ReplicaReaders>());
+        }
 
         var app = builder.Build();
         UnknownKeys.Warn(app.Configuration, app.Logger);
         app.UseQuorateProblems();
         app.UseBrowserGuard();
-        if (builder.Configuration[TokenKey] is { Length: > 0 } token)
+        if (!string.IsNullOrEmpty(token))
         {
-            app.Use((context, next) => context.Request.Path.StartsWithSegments("/healthz") || Shows(context.Request, token)
-                ? next(context)
-                : new ProblemResult(AccessProblems.Unauthorized, "Send this read replica's own token as 'Authorization: Bearer …'.").ExecuteAsync(context));
+            app.UseMiddleware<ReplicaGuard>();
         }
 
         var reads = app.MapGroup("").AnswersHead().AddEndpointFilter((context, next) => context.HttpContext.Request.Query.ContainsKey(RegionSet.Parameter)
@@ -87,8 +90,9 @@ internal static class FollowerProcess
         InputCheck.ApplyTo(reads);
         CollectionEndpoints.MapReads(reads);
         DocumentEndpoints.MapReads(reads);
-        BlobReadEndpoints.Map(reads);
-        reads.MapGet(Routes.SyncStatus, (FollowerWorker worker) => TypedResults.Ok(new { worker.Id, Sequence = worker.Store.Position, Source = source, worker.Snapshots, worker.Error }));
+        BlobReadEndpoints.Map(reads.MapGroup("").Needs(AccessAreas.Blobs));
+        reads.MapGet(Routes.SyncStatus, (FollowerWorker worker) => TypedResults.Ok(new { worker.Id, Sequence = worker.Store.Position, Source = source, worker.Snapshots, worker.Error }))
+            .Needs(AccessAreas.Cluster);
         reads.MapGet(Routes.Live, (FollowerWorker worker) => TypedResults.Ok(Health(worker, HealthStatuses.Live, detail: null)));
         reads.MapGet(Routes.Ready, (FollowerWorker worker) => worker.HasCopy
             ? TypedResults.Json(Health(worker, HealthStatuses.Ready, worker.Error))
@@ -97,7 +101,7 @@ internal static class FollowerProcess
         app.MapFallback("/api/{**path}", () => new ProblemResult(
             ApiProblems.ReadOnly,
             $"This read replica of {source} serves only reads of collections, documents and blobs. "
-            + "Send other requests to the source, including those for a collection's changes."));
+            + "Send other requests to the source, including those for a collection's changes.")).NeedsAccount();
         return app;
     }
 
@@ -124,9 +128,6 @@ internal static class FollowerProcess
         var logger = loggers.CreateLogger($"Quorate.Follower.{id}");
         return Followers.Create(id, directory, Followers.Client(() => token), () => source, logger);
     }
-
-    private static bool Shows(HttpRequest request, string token) =>
-        CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(request.Headers.Authorization.ToString()), Encoding.UTF8.GetBytes($"Bearer {token}"));
 
     private static HealthReport Health(FollowerWorker worker, string status, string? detail) => new(status, detail, Leader: null, worker.Store.Position);
 

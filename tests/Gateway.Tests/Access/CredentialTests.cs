@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.WebSockets;
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
@@ -185,15 +187,46 @@ public sealed class CredentialTests(GuardedFixture gateways)
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task Follower_WithAToken_AnswersOnlyWhoShowsIt()
+    public async Task Follower_AdmitsEachReader_WithItsPermissionsAtTheSource()
     {
-        var directory = Directory.CreateDirectory(Path.Combine(Data, "replica")).FullName;
-        await using var follower = await Processes.FollowerProcess.StartAsync(gateways.Plain.Address, "replica", directory, $"--Replication:TokenFile={Data}/admin-token");
-        using var known = new ApiClient(follower.Address, isDescribed: false, gateways.Plain.Token);
+        foreach (var name in (string[])["replica-a", "replica-b"])
+        {
+            await gateways.Admin.CreateCollectionAsync(name);
+            await gateways.Admin.PutDocumentAsync(name, "k", JsonElement.Parse("1"));
+            await gateways.Admin.PutBlobAsync(name, new MemoryStream([1]));
+        }
 
-        (await follower.Api.GetAsync(Routes.Document("c", "a"))).Problem(System.Net.HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
+        var directory = Directory.CreateDirectory(Path.Combine(Data, "replica")).FullName;
+        await using var follower = await Processes.FollowerProcess.StartAsync(
+            gateways.Plain.Address, "replica", directory, $"--Replication:TokenFile={Data}/admin-token");
+        using var viewer = Reader(await gateways.TokenAsync("replica-viewer", "viewer"));
+        using var team = Reader(await gateways.TokenAsync("replica-team", "developer:replica-a"));
+        using var stranger = Reader("wrong");
+        var document = Routes.Document("replica-b", "k");
+        await Eventually.HoldsAsync(async () => (await viewer.GetAsync(Routes.Blob("replica-b"))).Status == HttpStatusCode.OK);
+
+        (await viewer.GetAsync(document)).Ok();
+        (await viewer.GetAsync(Routes.SyncStatus)).Ok();
+        (await viewer.PutAsync(document, """{"value":2}""")).Problem(HttpStatusCode.Forbidden, ErrorCodes.ReadOnly);
+        (await team.GetAsync(Routes.Document("replica-a", "k"))).Ok();
+        foreach (var path in (string[])[document, Routes.Blob("replica-b"), Routes.Document(SystemCollections.SyncState, "k")])
+        {
+            (await team.GetAsync(path)).Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden);
+            (await stranger.GetAsync(path)).Problem(HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
+            (await follower.Api.GetAsync(path)).Problem(HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
+        }
+
+        foreach (var path in (string[])[Routes.Collections, Routes.Blobs])
+        {
+            var list = (await team.GetAsync(path)).Ok().Text;
+            Assert.Contains("replica-a", list);
+            Assert.DoesNotContain("replica-b", list);
+        }
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await team.SendAsync(HttpMethod.Head, Routes.Blob("replica-b"))).Status);
         (await follower.Api.GetAsync(Routes.Live)).Ok();
-        (await known.GetAsync(Routes.SyncStatus)).Ok();
+
+        ApiClient Reader(string token) => new(follower.Address, isDescribed: false, token);
     }
 
     /// <returns>The directory with a new certificate for localhost.</returns>

@@ -312,4 +312,8 @@ public sealed record IdentityView(
     /// <summary>True while the gateway has not caught up with a leader since it started. The grants then only allow reading the cluster's health.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsProvisional { get; init; }
+
+    /// <summary>When the caller's credential expires. Absent if it is valid until it is revoked.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ExpiresAt { get; init; }
 }

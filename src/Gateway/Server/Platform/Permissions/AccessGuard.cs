@@ -197,7 +197,7 @@ internal sealed class AccessGuard(
     });
 
     /// <summary>Why the caller may not do this; null when he may. A list of which he may see a part is narrowed to that.</summary>
-    private static ProblemResult? Refuse(HttpContext context, Endpoint endpoint, Need? need, string level, Rights rights)
+    public static ProblemResult? Refuse(HttpContext context, Endpoint endpoint, Need? need, string level, Rights rights)
     {
         // Routing creates an endpoint that only reports a wrong method or content type.
         if (endpoint is not RouteEndpoint)

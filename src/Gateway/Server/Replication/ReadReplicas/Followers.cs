@@ -10,15 +10,11 @@ namespace Quorate.Gateway.Replication;
 internal static class Followers
 {
     /// <param name="token">Shown to the gateway, if there is one.</param>
-    public static HttpClient Client(Func<string?> token)
-    {
-        var sockets = new SocketsHttpHandler
-        {
-            ConnectCallback = Dialing.ConnectAsync,
-            ConnectTimeout = TimeSpan.FromSeconds(2),
-        };
-        return new(new TokenHandler(token) { InnerHandler = sockets }) { Timeout = Timeout.InfiniteTimeSpan };
-    }
+    public static HttpClient Client(Func<string?> token) =>
+        new(new TokenHandler(token) { InnerHandler = Sockets() }) { Timeout = Timeout.InfiniteTimeSpan };
+
+    /// <summary>For requests that have their own credentials.</summary>
+    public static HttpClient Client() => new(Sockets()) { Timeout = Timeout.InfiniteTimeSpan };
 
     /// <exception cref="StartupException">The data directory cannot be used.</exception>
     public static FollowerWorker Create(string id, string directory, HttpClient http, Func<Uri> gateway, ILogger logger)
@@ -34,6 +30,12 @@ internal static class Followers
             throw new StartupException(error.Message);
         }
     }
+
+    private static SocketsHttpHandler Sockets() => new()
+    {
+        ConnectCallback = Dialing.ConnectAsync,
+        ConnectTimeout = TimeSpan.FromSeconds(2),
+    };
 
     private sealed class TokenHandler(Func<string?> token) : DelegatingHandler
     {
