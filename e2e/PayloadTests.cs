@@ -1,6 +1,6 @@
 namespace Quorate.EndToEnd;
 
-/// <summary>The pages of a Redis with <c>payloads=granted</c>, for a viewer without the grant.</summary>
+/// <summary>The pages of an attached Redis, for a viewer without the grant on payloads.</summary>
 [Collection(OwnGatewayCollection.Name)]
 [Trait("Category", "Extended")]
 public sealed class PayloadTests(Chromium browser)
@@ -25,7 +25,7 @@ public sealed class PayloadTests(Chromium browser)
         await redis.SayAsync(
             $"SET banner {Secret}", $"SET lock:report {Secret} EX 3600", $"XADD mails 17-1 card {Secret}", "SADD queues mail",
             $$"""ZADD dead 1 {"jid":"a1","class":"InvoiceMailer","queue":"mail","args":["{{Secret}}"],"error_class":"E","error_message":"{{Secret}}"}""");
-        await using var gateway = await Gateway.StartAsDeliveredAsync("--Systems:cache", $"redis://{redis.Address}?allow=keys,tail&payloads=granted");
+        await using var gateway = await Gateway.StartAsDeliveredAsync("--Systems:cache", $"redis://{redis.Address}?allow=keys,tail");
         await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemLock>("cache")).Items.Count == 1, "Redis is polled");
         await gateway.Client.PutAccountAsync("vera", ["viewer"]);
         var token = (await gateway.Client.IssueTokenAsync("vera")).Token;

@@ -36,7 +36,8 @@ public sealed class SystemsTests(Chromium browser)
         await etcd.LockAsync("/locks/deploy", "pipeline-18");
         await etcd.LockAsync("/locks/deploy", "pipeline-19");
         await using var gateway = await Gateway.StartAsDeliveredAsync(
-            "--Systems:orders-kafka", $"{kafka.ConnectionString}&allow=reset-offsets", "--Systems:cache-redis", $"redis://{redis.Address},{second.Address}?allow=release-lock");
+            "--Systems:orders-kafka", $"{kafka.ConnectionString}&allow=reset-offsets",
+            "--Systems:cache-redis", $"redis://{redis.Address},{second.Address}?allow=release-lock&payloads=open");
         await gateway.Client.AcquireLockAsync("reports/nightly", new AcquireLockRequest("worker-1", TtlMs: 900_000));
         await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemLag>("orders-kafka")).Total == 1, "the group is seen");
         member.Close();

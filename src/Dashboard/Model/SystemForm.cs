@@ -16,7 +16,9 @@ public sealed class SystemForm
     private const string PayloadsOption = "payloads";
 
     private readonly HashSet<string> _allowed = [];
-    private string _payloads = PayloadPolicies.Granted;
+
+    /// <summary>Null if the stored connection string lacks the option, and the user has not chosen.</summary>
+    private string? _payloads = PayloadPolicies.Default;
     private string? _dormant = DormantPreset;
 
     public string Text { get; set; } = "";
@@ -50,7 +52,7 @@ public sealed class SystemForm
 
     public string Payloads
     {
-        get => Parsed.List(PayloadsOption).LastOrDefault() ?? _payloads;
+        get => NamedPayloads ?? PayloadPolicies.Default;
         set
         {
             _payloads = value;
@@ -64,7 +66,7 @@ public sealed class SystemForm
     public string ConnectionString => Parsed
         .With(DormantOption, Dormant is { } dormant ? [dormant] : [])
         .With(AllowOption, Allowed)
-        .With(PayloadsOption, Payloads == PayloadPolicies.Open ? [] : [Payloads])
+        .With(PayloadsOption, NamedPayloads is { } payloads ? [payloads] : [])
         .ToString();
 
     /// <summary>The three text fields as one connection string.</summary>
@@ -83,6 +85,8 @@ public sealed class SystemForm
     private ConnectionText Further => ConnectionText.Parse($"?{Options?.Trim().TrimStart('?')}");
 
     private string? Dormant => Parsed.List(DormantOption).LastOrDefault() ?? (CanBeDormant ? _dormant : null);
+
+    private string? NamedPayloads => Parsed.List(PayloadsOption).LastOrDefault() ?? _payloads;
 
     private string Kind => Parsed.Address.Split("://")[0] switch
     {
@@ -104,8 +108,9 @@ public sealed class SystemForm
             Text = stored.Address,
             Options = string.Join('&', stored.Options),
             _dormant = stored.List(DormantOption).LastOrDefault(),
-            Payloads = stored.List(PayloadsOption).LastOrDefault() ?? PayloadPolicies.Open,
+            _payloads = stored.List(PayloadsOption).LastOrDefault(),
         };
+        form.Rewrite(PayloadsOption, _ => []);
         if (form.CanBeDormant)
         {
             form.Rewrite(DormantOption, _ => []);

@@ -4,6 +4,18 @@ namespace Quorate.Dashboard.Tests.Model;
 
 public class SystemFormTests
 {
+    [Fact]
+    public void Payloads_WithoutTheOption_NeedTheGrant_AndOpenIsWrittenOut()
+    {
+        var form = SystemForm.Of("redis://a");
+        Assert.Equal(PayloadPolicies.Granted, form.Payloads);
+        Assert.Equal("redis://a", form.ConnectionString);
+
+        form.Payloads = PayloadPolicies.Open;
+
+        Assert.Equal("redis://a?payloads=open", form.ConnectionString);
+    }
+
     [Theory]
     [InlineData("redis://u:new@a", "redis://u:new@a?locks=x&dormant=7d&allow=publish&payloads=none")]
     [InlineData("redis://u:new@a?locks=y&dormant=off", "redis://u:new@a?locks=y&dormant=off&allow=publish&payloads=none")]

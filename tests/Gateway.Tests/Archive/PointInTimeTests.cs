@@ -14,6 +14,34 @@ public sealed class PointInTimeTests
 
     [RedisFact]
     [Trait("Category", "Slow")]
+    public async Task LockHolders_ThatWereArchivedWhileOpen_FollowTheLaterPolicy()
+    {
+        const string Holder = "ann-miller";
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync($"SET lock:orders {Holder}");
+        await using var gateway = await ClusterFixture.StartAsync(Quickly, "--Cluster:Embedded:Nodes=1");
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        var client = new QuorateClient(http);
+        await client.PutSystemAsync("shop", $"redis://{redis.Address}?payloads=open");
+        var then = DateTimeOffset.UtcNow;
+        await Eventually.HoldsAsync(async () =>
+        {
+            await client.GetOverviewAsync();
+            var summary = await TryAsync(client.AsOf(DateTimeOffset.UtcNow).GetFacetSummaryAsync(SystemFacets.Locks));
+            then = summary?.RecordedAt ?? then;
+            return summary is { Total: 1 } && (await client.AsOf(then).GetOverviewAsync()).Locks.Rows is [{ Detail: Holder }];
+        });
+        var past = client.AsOf(then);
+        Assert.Equal([Holder], Assert.Single((await past.ListSystemRowsAsync<SystemLock>()).Items).Holders);
+
+        await client.PutSystemAsync("shop", $"redis://{redis.Address}");
+
+        Assert.Equal([PayloadPolicies.Placeholder], Assert.Single((await past.ListSystemRowsAsync<SystemLock>()).Items).Holders);
+        Assert.Equal(PayloadPolicies.Placeholder, Assert.Single((await past.GetOverviewAsync()).Locks.Rows).Detail);
+    }
+
+    [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Rows_OfEveryRegionAndSystem_KeepTheirStates_AfterARestart_AsFarAsTheCallerMayReadThem()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -22,7 +22,8 @@ public sealed class SeededFaultTests
     {
         await using var redis = await RedisServer.StartAsync();
         await using var gateway = await ClusterFixture.StartAsync(
-            "--Regions:Embedded=eu,us,ap", "--Regions:NodesPerRegion=3", $"--Systems:{Redis}=redis://{redis.Address}", "--Archive:IntervalMs=100");
+            "--Regions:Embedded=eu,us,ap", "--Regions:NodesPerRegion=3",
+            $"--Systems:{Redis}=redis://{redis.Address}?payloads=open", "--Archive:IntervalMs=100");
         using HttpClient http = new() { BaseAddress = gateway.Address }, restarted = new();
         var client = new QuorateClient(http);
         var history = new List<(DateTimeOffset At, Faults Faults)>();

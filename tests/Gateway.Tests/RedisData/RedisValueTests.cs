@@ -149,7 +149,8 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
     public async Task Hub_OffersEveryOperation_WithinTheCallersPrefix_AndIsAudited()
     {
         await StartAsync();
-        await Client.PutRoleAsync(Name, [new(AccessAreas.Systems, AccessLevels.Write, $"{Name}/app:")]);
+        var write = new AccessGrant(AccessAreas.Systems, AccessLevels.Write, $"{Name}/app:");
+        await Client.PutRoleAsync(Name, [write, new(AccessAreas.Payloads, AccessLevels.Read, write.Prefix)]);
         var token = await Gateways.TokenAsync(Name, Name);
         var (hub, large) = (await HubAsync(token), new string('x', 200_000));
 

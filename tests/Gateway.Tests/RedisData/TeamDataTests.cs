@@ -157,7 +157,9 @@ public sealed class TeamDataTests(GuardedFixture gateways) : RedisDataTestBase(g
     private async Task<string> TokenAsync(string prefix, string level)
     {
         var team = $"t{Guid.NewGuid():N}";
-        await Client.PutRoleAsync(team, [new(AccessAreas.Systems, level, $"{Name}/{prefix}")]);
+        var objects = $"{Name}/{prefix}";
+        await Client.PutRoleAsync(
+            team, [new(AccessAreas.Systems, level, objects), new(AccessAreas.Payloads, AccessLevels.Read, objects)]);
         return await Gateways.TokenAsync(team, team);
     }
 

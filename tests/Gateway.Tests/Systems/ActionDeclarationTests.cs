@@ -45,11 +45,12 @@ public sealed class ActionDeclarationTests
 
     [Theory]
     [InlineData("redis://a:1,b:1?allow=keys,get&payloads=granted", "redis://b:1,a:1?payloads=granted&allow=get&allow=keys,get", true)]
-    [InlineData("redis://u:p%40!@a?locks=a%3A,b&payloads=open", "redis://u:p%40%21@a?allow=&locks=b,a:", true)]
+    [InlineData("redis://u:p%40!@a?locks=a%3A,b&payloads=granted", "redis://u:p%40%21@a?allow=&locks=b,a:", true)]
     [InlineData("redis://u:a,b@a", "redis://u:b,a@a", false)]
     [InlineData("redis://a?sentinelPassword=a,b", "redis://a?sentinelPassword=b,a", false)]
     [InlineData("redis://a?queues=a%2Cb", "redis://a?queues=a,b", false)]
     [InlineData("redis://a?locks=", "redis://a", false)]
+    [InlineData("redis://a?payloads=open", "redis://a", false)]
     [InlineData("redis://a?payloads=x&payloads=none", "redis://a?payloads=none", false)]
     public void ConnectionStrings_AreComparedAsSets(string first, string second, bool isSame) =>
         Assert.Equal(isSame, ConnectionText.Canonical(first) == ConnectionText.Canonical(second));

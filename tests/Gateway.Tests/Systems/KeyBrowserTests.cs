@@ -205,8 +205,11 @@ public sealed class KeyBrowserTests(GuardedFixture gateways)
 
     private async Task<QuorateClient> ReaderAsync(Fronted system, params string[] prefixes)
     {
-        await Admin.PutRoleAsync(
-            system.Name, [.. prefixes.Select(prefix => new AccessGrant(AccessAreas.Systems, AccessLevels.Read, $"{system.Name}/{prefix}"))]);
+        var grants =
+            from prefix in prefixes
+            from area in (string[])[AccessAreas.Systems, AccessAreas.Payloads]
+            select new AccessGrant(area, AccessLevels.Read, $"{system.Name}/{prefix}");
+        await Admin.PutRoleAsync(system.Name, [.. grants]);
         return gateways.At(gateways.Plain, await gateways.TokenAsync(system.Name, system.Name));
     }
 

@@ -253,7 +253,8 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     {
         await using var redis = await RedisServer.LaunchAsync(program);
         await redis.SayAsync("RPUSH mail 1", "SET lock:a one", "XADD events * a b", "RPUSH reused 1");
-        await using var system = await Fronted.AddAsync(gateways, $"redis://{await redis.GrantAsync(Page, "Monitor", "publish")}?allow=publish");
+        await using var system = await Fronted.AddAsync(
+            gateways, $"redis://{await redis.GrantAsync(Page, "Monitor", "publish")}?allow=publish&payloads=open");
         await system.RowsAsync<SystemLock>();
 
         await redis.SayAsync("ACL SETUSER quorate -scan", "DEL mail lock:a events", "SET reused text");

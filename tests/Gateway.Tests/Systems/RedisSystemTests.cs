@@ -18,6 +18,9 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         Assert.Equal(
             [("lock:a", "key", "worker-1", null, true), ("nightly", "redisson", "9c1e:41", 1, false), ("redlock:b", "redlock", "7f3a", null, false)],
             (await system.RowsAsync<SystemLock>()).Select(row => (row.Name, row.Type, row.Holders.Single(), row.Waiters, row.ExpiresAt > DateTimeOffset.UtcNow)));
+        var viewer = gateways.At(gateways.Plain, await gateways.TokenAsync(system.Name, "viewer"));
+        var hidden = await viewer.ListSystemRowsAsync<SystemLock>(system.Name);
+        Assert.Equal([PayloadPolicies.Placeholder], hidden.Items.SelectMany(row => row.Holders).Distinct());
         await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ReleaseLock, "lock:a", between: () => redis.SayAsync("SET lock:a worker-2")));
         await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ReleaseLock, "lockout:1"));
         await RefusedAsync(ErrorCodes.ActionNotAllowed, system.ActAsync(SystemActions.Failover, "x"));
@@ -176,7 +179,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await using var one = await RedisServer.StartAsync();
         await using var other = await RedisServer.StartAsync();
         await Task.WhenAll(one.SayAsync("MSET redlock:agreed a redlock:split a"), other.SayAsync("MSET redlock:agreed a redlock:split b"));
-        await using var system = await Fronted.AddAsync(gateways, $"redis://{one.Address},{other.Address}");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{one.Address},{other.Address}?payloads=open");
 
         Assert.Equal([$"{one.Address}: a", $"{other.Address}: b"], Assert.Single(await system.RowsAsync<SystemConflict>()).Claims);
         Assert.Equal([SystemStates.Ok, SystemStates.Conflict], (await system.RowsAsync<SystemLock>()).Select(row => row.State));

@@ -36,7 +36,7 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
             _kafka.Commits[(group, topic, 0)] = 0;
         }
 
-        _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Address}?{Allow}");
+        _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Address}?{Allow}&payloads=open");
         await _system.RowsAsync<SystemLag>(rows => rows.Count == 4);
         await gateways.Admin.PutRoleAsync(Name, [Grant]);
         _team = gateways.At(gateways.Plain, await gateways.TokenAsync(Name, Name));

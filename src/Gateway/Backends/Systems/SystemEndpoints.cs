@@ -197,7 +197,8 @@ internal static class SystemEndpoints
         try
         {
             var address = ConnectionString.Parse(JsonSerializer.Deserialize<PutSystemRequest>(body, ContractJson.Options)?.ConnectionString ?? "");
-            var shown = $"{address}?allow={string.Join(',', address.List("allow"))}&payloads={address["payloads"] ?? "open"}";
+            var payloads = address["payloads"] ?? PayloadPolicies.Default;
+            var shown = $"{address}?allow={string.Join(',', address.List("allow"))}&payloads={payloads}";
             return JsonSerializer.Serialize(new PutSystemRequest(shown), ContractJson.Options);
         }
         catch (Exception error) when (error is FormatException or JsonException)

@@ -33,6 +33,9 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
     /// <inheritdoc cref="Reading.RawRows"/>
     public IReadOnlyList<SystemQueue> RawRows { get; init; } = [];
 
+    /// <summary>The locks whose holders <see cref="Rows"/> hides, by id. Only a caller with the grant may see them.</summary>
+    public IReadOnlyDictionary<string, SystemLock> HiddenLocks { get; init; } = new Dictionary<string, SystemLock>();
+
     /// <summary>The first reading since the gateway started or the system was edited; null before it.</summary>
     public DateTimeOffset? FirstReadAt { get; init; }
 
@@ -80,11 +83,13 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
             .Concat(queues.Select(each => each.Row)).Concat(readers.Select(each => each.Row))
             .ToLookup(row => SystemFacets.Of(row.GetType()));
         var rows = all.SelectMany(facet => WorstFirst(facet).Take(MaxRows).DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal));
+        var hiddenLocks = View.Payloads == PayloadPolicies.Granted ? all[SystemFacets.Locks].Cast<SystemLock>() : [];
         rows = View.Payloads is null ? rows : rows.Select(PayloadViews.Hide);
         var raw = reading.RawRows.DistinctBy(row => row.Name).OrderByDescending(row => row.Depth);
         return new(ViewAfter(reading, all), rows.ToLookup(row => SystemFacets.Of(row.GetType())))
         {
             Coverage = assessment.Coverage,
+            HiddenLocks = hiddenLocks.DistinctBy(row => row.Id).ToDictionary(row => row.Id),
             Readers = readers.ToDictionary(each => each.Row.Id),
             JobQueues = queues.Where(each => each.Assessment is not null)
                 .ToDictionary(each => each.Row.Id, each => Pair(each.Row, each.Assessment!)),

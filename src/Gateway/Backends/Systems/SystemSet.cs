@@ -102,8 +102,6 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     /// <summary>Whether the mirror has a change of the stored systems that <see cref="FollowAsync"/> has not applied.</summary>
     public bool IsOutdated => Kept.VersionOf(_cluster) != _followed;
 
-    public bool RequiresGrants => All.Any(watch => watch.View.Payloads == PayloadPolicies.Granted);
-
     public static bool IsName(string name) => NodeOptions.IsName(name, 64) && name is not (SystemView.Own or "all");
 
     /// <summary>Creates a watch without starting it or adding it to the set.</summary>

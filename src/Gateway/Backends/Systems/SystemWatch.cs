@@ -118,10 +118,10 @@ internal sealed class SystemWatch : IAsyncDisposable
         var watch = new SystemWatch(
             name, address.Kind, address.ToString(), address.List("allow"), isKept,
             budget => backend.Open(address, budget), time, deadlines, stopping);
-        var payloads = address["payloads"] == PayloadPolicies.Open ? null : address["payloads"];
+        var payloads = address["payloads"] ?? PayloadPolicies.Default;
         var view = watch.View with
         {
-            Payloads = payloads,
+            Payloads = payloads == PayloadPolicies.Open ? null : payloads,
             IsSimulated = isSimulated,
             DormantAfterMs = (long?)address.DormantAfter?.TotalMilliseconds,
         };

@@ -117,7 +117,7 @@ internal static class EvaluationEndpoints
 
     /// <summary>Lists the locks in all systems, with their holders, remaining time and waiters.</summary>
     private static Task<PageAnswer<SystemLock>> ListSystemLocks(TableQuery<SystemLock, SystemsTable<SystemLock>> query, HttpContext context) =>
-        ListAsync(query, context);
+        ListAsync(query, context, row => LockHolders.Reveal(row, context));
 
     /// <summary>Lists the topics, streams, lists and queues in all systems, with their depth and oldest message.</summary>
     private static Task<PageAnswer<SystemQueue>> ListSystemQueues(

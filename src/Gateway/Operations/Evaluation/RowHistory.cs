@@ -48,14 +48,32 @@ internal sealed class RowHistory(
 
         var states = parts.ConvertAll(part => part.Facet?.State ?? new FacetState(
             facet, [], [new(SystemView.Own, IdOf(part.Region), UnknownReasons.Partial, "The region's rows were not recorded at that time.", null)], [], []));
-        return (states is [var only] ? only : FacetState.Merge(states)) with
+        var merged = states is [var only] ? only : FacetState.Merge(states);
+        return merged with
         {
+            Rows = facet is SystemFacets.Locks or SystemFacets.Conflicts ? [.. merged.Rows.Select(Hide)] : merged.Rows,
             RecordedAt = snapshot.At,
             Topologies = facet == SystemFacets.Members ? [.. parts.Select(part => part.Facet?.Topology).OfType<Topology>()] : null,
         };
     }
 
+    /// <summary>Lock holders can have been archived under a laxer policy. The system's latest one applies to them.</summary>
+    public bool HidesHolders(string system, string? region)
+    {
+        if (system == SystemView.Own)
+        {
+            return false;
+        }
+
+        // The policy of a system in another process is not known here.
+        var served = region is null ? regions.First : regions.Find(region);
+        return served is null
+            || services.Of(served).GetRequiredService<IPayloadPolicies>().LastPolicyOf(system, recorded: null) is not null;
+    }
+
     private static string KeyOf(SnapshotId snapshot, string region, string facet) => RecordRow.KeyOf($"{snapshot.Gateway}\n{region}\n{facet}");
+
+    private SystemRow Hide(SystemRow row) => HidesHolders(row.System, row.Region) ? PayloadViews.Hide(row) : row;
 
     private RefusedRequestException Missing(DateTimeOffset at, params string[] kinds) =>
         new(SnapshotAbsence.Explain(at, writer, kinds));

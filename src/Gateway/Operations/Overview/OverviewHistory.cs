@@ -77,7 +77,9 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
             return null;
         }
 
-        var snapshot = record.Read<OverviewSnapshot>();
+        var stored = record.Read<OverviewSnapshot>();
+        var sources = stored.Sources.Select(each => rows.HidesHolders(each.System, each.Region) ? each.WithoutHolders() : each);
+        var snapshot = stored with { Sources = [.. sources] };
         var recordings = await ReadRecordingsAsync(snapshot.At.AddMilliseconds(1), cancel);
         return (snapshot, [.. Recordings.Join(recordings).TakeLast(MaxSamples)]);
     }

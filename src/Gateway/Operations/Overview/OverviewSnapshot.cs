@@ -108,6 +108,16 @@ internal sealed record SourceSummary(string System, string? Region, string Kind,
         ? AreaOf(facet) is { } area && rights.PartsOf(area, AccessLevels.Read).Count > 0
         : facet != SystemFacets.Members && rights.ReadsPartOf(System));
 
+    /// <summary>The detail of a lock's row names its holders.</summary>
+    public SourceSummary WithoutHolders()
+    {
+        var locks = Facets[SystemFacets.Locks];
+        var rows = locks.Rows.Select(row => row.Detail is null ? row : row with { Detail = PayloadPolicies.Placeholder });
+        var facets = Facets.ToDictionary();
+        facets[SystemFacets.Locks] = locks with { Rows = [.. rows] };
+        return this with { Facets = facets };
+    }
+
     /// <summary>Removes the count and replaces the causes of unknown states that the caller may not read.</summary>
     public SourceSummary WithCausesFor(Rights rights) => this with
     {

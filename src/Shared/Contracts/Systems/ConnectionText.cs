@@ -32,14 +32,15 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
     }
 
     /// <summary>
-    /// A form for comparisons. Hosts, options and their lists are sets, and percent-encoding and <c>payloads=open</c> make no difference.
+    /// A form for comparisons. Hosts, options and their lists are sets, and percent-encoding and the default of <c>payloads</c> make no difference.
     /// </summary>
     public static string Canonical(string text)
     {
         var parsed = Parse(text);
         var address = Hosts()
             .Replace(parsed.WithPassword(Reencode(parsed.Password)).Address, hosts => SetOf(hosts.Value.Split(',')));
-        var options = parsed.Options.GroupBy(NameOf, ValueOf).Select(CanonicalOption).Except(["allow=", "payloads=open"]);
+        var options = parsed.Options.GroupBy(NameOf, ValueOf).Select(CanonicalOption)
+            .Except(["allow=", $"payloads={PayloadPolicies.Default}"]);
         return new ConnectionText(address, [.. options.Order(StringComparer.Ordinal)]).ToString();
     }
 

@@ -3,7 +3,7 @@ namespace Quorate.Contracts;
 public static partial class AccessAreas
 {
     /// <summary>
-    /// The content of an attached system that has <c>payloads=granted</c>, by <c>system</c> or <c>system/name</c>. <see cref="Data"/> does not include it.
+    /// The content of an attached system, by <c>system</c> or <c>system/name</c>. <see cref="Data"/> does not include it.
     /// </summary>
     public const string Payloads = "payloads";
 }
@@ -14,10 +14,13 @@ public static class PayloadPolicies
     /// <summary>Every caller that may read the system.</summary>
     public const string Open = "open";
 
-    /// <summary>Callers that also have a grant on <see cref="AccessAreas.Payloads"/>. Their reads are audited.</summary>
+    /// <summary>Callers that also have a grant on <see cref="AccessAreas.Payloads"/>. Their reads are audited. It is the default.</summary>
     public const string Granted = "granted";
 
     public const string None = "none";
+
+    /// <summary>The policy of a connection string without the option.</summary>
+    internal const string Default = Granted;
 
     /// <summary>Replaces a text that is a payload.</summary>
     internal const string Placeholder = "(hidden)";

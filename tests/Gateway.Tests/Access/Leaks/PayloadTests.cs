@@ -39,18 +39,14 @@ public sealed class PayloadTests(PlantedWorld world)
     }
 
     [PlantedFact]
-    public async Task OperatorsGrant_IsListedAndRequired_OnlyOnceASystemNeedsIt()
+    public async Task OperatorsGrant_IsListed_AndNeededToCreateAnOperator()
     {
-        AccessGrant[] grants = [.. new[] { AccessAreas.Data, AccessAreas.Cluster, AccessAreas.Access }.Select(area => Manage with { Area = area })];
-        await using var plain = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1");
-        using var before = new ApiClient(plain.Address, token: await TokenAsync(plain, "viewer", grants));
-        using var after = await AsAsync("viewer", grants);
+        string[] areas = [AccessAreas.Data, AccessAreas.Cluster, AccessAreas.Access];
+        using var api = await AsAsync("viewer", [.. areas.Select(area => Manage with { Area = area })]);
 
-        Assert.DoesNotContain(AccessAreas.Payloads, (await before.GetAsync(Routes.Roles)).Ok().Text);
-        Assert.DoesNotContain(AccessAreas.Payloads, (await before.PutAsync(Routes.Account("new"), """{"roles":["operator"]}""")).Ok().Text);
-        Assert.Contains(AccessAreas.Payloads, (await after.GetAsync(Routes.Roles))["items"].EnumerateArray()
+        Assert.Contains(AccessAreas.Payloads, (await api.GetAsync(Routes.Roles))["items"].EnumerateArray()
             .Single(role => role.GetProperty("name").GetString() == "operator").GetRawText());
-        AssertDenied(await after.PutAsync(Routes.Account("new"), """{"roles":["operator"]}"""));
+        AssertDenied(await api.PutAsync(Routes.Account("new"), """{"roles":["operator"]}"""));
     }
 
     [PlantedFact]
@@ -89,7 +85,8 @@ public sealed class PayloadTests(PlantedWorld world)
     {
         var redis = $"redis://{world.Redis.Address}?allow=delete-key";
         await using var other = await ClusterFixture.StartAsync(
-            "--Cluster:Embedded:Nodes=1", $"--Systems:open={redis}", $"--Systems:hidden={redis}&payloads=none");
+            "--Cluster:Embedded:Nodes=1", $"--Systems:open={redis}&payloads=open",
+            $"--Systems:hidden={redis}&payloads=none");
         await Eventually.HoldsAsync(() => other.Service<SystemSet>().Others.All(system => system.View.ReadAt is not null));
 
         Assert.NotEqual(await IdAsync("open"), await IdAsync("hidden"));
@@ -181,7 +178,7 @@ public sealed class PayloadTests(PlantedWorld world)
     [PlantedFact]
     public async Task ConnectionString_WithAWrongOrLaxerPolicy_IsRejected()
     {
-        foreach (var option in (string[])["", "payloads=granted", "payloads=None", "payloads=", "payloads=none&payloads=open"])
+        foreach (var option in (string[])["", "payloads=open", "payloads=None", "payloads=", "payloads=none&payloads=open"])
         {
             var body = $$"""{"connectionString":"redis://{{world.Redis.Address}}?{{option}}"}""";
             var answer = await world.Gateway.Api.PutAsync(Routes.OfSystem("again"), body);

@@ -85,11 +85,11 @@ public sealed partial class PlantedWorld : IAsyncLifetime
         Gateway = await ClusterFixture.StartAsync(
             "--Auth:Mode=Tokens", "--Auth:FailuresPerMinute=1000000", "--Regions:Embedded=eu,us", "--Archive:IntervalMs=200",
             $"--Alerts:Channels=hook webhook {Notifications.Address}hook info",
-            $"--Systems:{RedisSystem}={redis}&payloads=granted",
+            $"--Systems:{RedisSystem}={redis}",
             $"--Systems:{Sealed}={redis}&payloads=none",
-            $"--Systems:{Pair}=redis://{_redis[1].Address},{_redis[2].Address}?{locks}&payloads=granted",
-            $"--Systems:{KafkaSystem}=kafka://{_kafka.Address}?allow={string.Join(',', OperationGroups.Allowable("kafka"))}&payloads=granted",
-            $"--Systems:{EtcdSystem}=etcd://{_etcd.Hosts}?{locks}&allow=keys&payloads=granted");
+            $"--Systems:{Pair}=redis://{_redis[1].Address},{_redis[2].Address}?{locks}",
+            $"--Systems:{KafkaSystem}=kafka://{_kafka.Address}?allow={string.Join(',', OperationGroups.Allowable("kafka"))}",
+            $"--Systems:{EtcdSystem}=etcd://{_etcd.Hosts}?{locks}&allow=keys");
         LiftRequestBudgets();
         await PlantInClusterAsync();
         await AwaitAlertsAsync();

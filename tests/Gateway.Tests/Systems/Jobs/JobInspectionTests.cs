@@ -181,7 +181,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
         await AddFailuresAsync(redis, queues: 2);
         await redis.SayAsync(
             "ZADD bull:q0:repeat 1 ours", "ZADD bull:q1:repeat 1 theirs", "SADD bull:q0:1:dependencies bull:q0:2 bull:q1:2");
-        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:q0", [redis]);
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:q0", [redis], "&payloads=open");
         await queue.System.RowsAsync<SystemQueue>(rows => rows.Count(row => row.Jobs?.Failed > 0) == 3);
         var system = queue.System.Name;
         await Client.PutRoleAsync(system, [new(AccessAreas.Systems, AccessLevels.Read, $"{system}/bull:q0")]);

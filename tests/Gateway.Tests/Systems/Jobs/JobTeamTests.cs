@@ -22,7 +22,7 @@ public sealed class JobTeamTests(GuardedFixture gateways)
     public async Task Flows_DoNotNameAnotherTeamsQueue()
     {
         await using var redis = await RedisServer.StartAsync();
-        await using var queue = await AttachAsync(redis);
+        await using var queue = await AttachAsync(redis, "&payloads=open");
         var system = queue.System.Name;
         var team = await TeamAsync(system, "a", new AccessGrant(AccessAreas.Systems, AccessLevels.Manage, $"{system}/{Own}"));
         var request = new SystemActionRequest { Jobs = ["2", "3"] };

@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Permissions;
 
 /// <summary>
 /// Keeps the option <c>payloads</c> of each attached system in the replicated state. Incidents and approvals outlive a system, and its
-/// last policy continues to apply to them. A system that was always open has no record.
+/// last policy continues to apply to them. A system without a record counts as having the default policy.
 /// </summary>
 internal sealed class LastPolicies(ClusterClient cluster)
 {
@@ -19,16 +19,16 @@ internal sealed class LastPolicies(ClusterClient cluster)
     /// </summary>
     private readonly ConcurrentDictionary<string, string> _recorded = new();
 
-    /// <param name="otherwise">The result if the system has no record.</param>
+    /// <param name="recorded">The policy with which the payloads were stored. Null can be the default of an earlier version.</param>
     /// <returns>Null if the payloads are open. They are hidden while this gateway lacks the state.</returns>
-    public string? Of(string system, string? otherwise)
+    public string? Of(string system, string? recorded)
     {
         if (Records.ReadCurrent(cluster) is not { } records)
         {
             return PayloadPolicies.None;
         }
 
-        var policy = records.GetValueOrDefault(system)?.Value ?? otherwise;
+        var policy = records.GetValueOrDefault(system)?.Value ?? recorded ?? PayloadPolicies.Default;
         return policy == PayloadPolicies.Open ? null : policy;
     }
 
@@ -54,7 +54,7 @@ internal sealed class LastPolicies(ClusterClient cluster)
         }
 
         var stored = records.GetValueOrDefault(name);
-        if ((stored?.Value ?? PayloadPolicies.Open) == policy)
+        if ((stored?.Value ?? PayloadPolicies.Default) == policy)
         {
             return true;
         }

@@ -5,9 +5,6 @@ namespace Quorate.Gateway.Permissions;
 /// <summary>Reads the option <c>payloads</c> of the attached systems.</summary>
 internal interface IPayloadPolicies
 {
-    /// <summary>Whether any system has <c>payloads=granted</c>.</summary>
-    bool RequiresGrants { get; }
-
     /// <param name="otherwise">The result if the system does not exist, or this gateway cannot open it.</param>
     /// <returns>One of <see cref="PayloadPolicies"/>; null if it is <c>open</c>.</returns>
     string? PolicyOf(string system, string? otherwise);
@@ -15,7 +12,7 @@ internal interface IPayloadPolicies
     /// <summary>
     /// The policy for payloads that can outlive their system: its current one, or the last one before it was removed.
     /// </summary>
-    /// <param name="recorded">The policy when the payloads were stored. It applies if version 0.4.0 has removed the system.</param>
+    /// <param name="recorded">The policy when the payloads were stored. It applies if the removed system has no last policy.</param>
     string? LastPolicyOf(string system, string? recorded);
 }
 
@@ -31,9 +28,6 @@ internal sealed class PayloadAccess(HttpContext context, IServiceProvider region
     /// </summary>
     public const string Operation = "readPayloads";
 
-    /// <summary>The grant of the built-in role <c>operator</c>.</summary>
-    public static readonly AccessGrant OfOperator = new(AccessAreas.Payloads, AccessLevels.Read);
-
     /// <summary>Null if the payloads are open.</summary>
     public string? Policy { get; private init; } = region.GetService<IPayloadPolicies>()?.PolicyOf(system, null);
 
@@ -41,16 +35,6 @@ internal sealed class PayloadAccess(HttpContext context, IServiceProvider region
     public bool IsOfReadableObjects { get; init; }
 
     public bool IsHidden => Policy is not null && !Reads(name) && !(IsOfReadableObjects && ReadsAllReadableObjects());
-
-    /// <summary>
-    /// Leaves out <see cref="OfOperator"/> until a system requires it. Clients generated from earlier releases
-    /// reject an unknown area, and an account that could create operators must remain able to.
-    /// </summary>
-    public static IReadOnlyList<AccessGrant> InEffect(HttpContext context, IEnumerable<AccessGrant> grants)
-    {
-        var isRequired = context.RequestServices.GetService<IPayloadPolicies>()?.RequiresGrants == true;
-        return [.. grants.Where(grant => isRequired || !ReferenceEquals(grant, OfOperator))];
-    }
 
     /// <summary>For payloads that the gateway has stored. <see cref="IPayloadPolicies.LastPolicyOf"/> applies to them.</summary>
     public static PayloadAccess OfStored(

@@ -86,7 +86,7 @@ internal static class PayloadViews
         }
     }
 
-    /// <summary>The holder of a lock is the value of its key. Rows are shared by all callers, alerts and the archive, so no caller sees it in a row.</summary>
+    /// <summary>The holder of a lock is the value of its key. Rows are shared by all callers, alerts and the archive, so they hide it.</summary>
     public static SystemRow Hide(SystemRow row) => row switch
     {
         SystemLock held => held with

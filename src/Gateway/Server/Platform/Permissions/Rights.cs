@@ -16,7 +16,11 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
     {
         [AccessRoles.BreakGlass] = [],
         [AccessRoles.Admin] = [new(AccessAreas.Everything, AccessLevels.Manage)],
-        ["operator"] = [new(AccessAreas.Data, AccessLevels.Manage), new(AccessAreas.Cluster, AccessLevels.Manage), PayloadAccess.OfOperator],
+        ["operator"] =
+        [
+            new(AccessAreas.Data, AccessLevels.Manage), new(AccessAreas.Cluster, AccessLevels.Manage),
+            new(AccessAreas.Payloads, AccessLevels.Read),
+        ],
         ["developer"] = [new(AccessAreas.Data, AccessLevels.Write), new(AccessAreas.Cluster, AccessLevels.Read)],
         ["viewer"] = [new(AccessAreas.Data, AccessLevels.Read), new(AccessAreas.Cluster, AccessLevels.Read)],
         [AccessRoles.Metrics] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],

@@ -70,7 +70,7 @@ internal static class AccessEndpoints
     /// <summary>Returns the caller's identity and permissions.</summary>
     private static Ok<IdentityView> GetIdentity(HttpContext context, ClusterClient cluster, AccessDirectory directory) => TypedResults.Ok(context.Caller() is not { } caller ? context.Rights().View : cluster.Peek(state => caller.Rights.View with
     {
-        Grants = PayloadAccess.InEffect(context, caller.Rights.View.Grants),
+        ExpiresAt = caller.SignedIn.Until,
         Proof = caller.Proof,
         Passkeys = caller.SignedIn.Roles is null ? [.. state.Access.OwnedBy(caller.Account, AccessKind.Passkey).Select(UserStore.ViewOf)] : [],
         HasPassword = caller.SignedIn.Roles is null && state.Access.Get(AccessKind.Password, caller.Account) is not null,
@@ -81,16 +81,16 @@ internal static class AccessEndpoints
     }));
 
     /// <summary>Lists accounts with their permissions and credentials, ordered by name.</summary>
-    private static Query<Page<AccountView>> ListAccounts(PageQuery page, HttpContext context) => Query.ByName(
+    private static Query<Page<AccountView>> ListAccounts(PageQuery page) => Query.ByName(
         page,
         (state, after) => state.Access.All(AccessKind.Account).SkipWhile(account => string.CompareOrdinal(account.Name, after) <= 0).Select(account => Read(account, state)),
-        (account, calendar) => account.View(calendar, context),
+        (account, calendar) => account.View(calendar),
         account => account.Entry.Name);
 
     /// <summary>Returns an account's permissions and credentials.</summary>
-    private static Query<AccountView> GetAccount(SegmentName name, HttpContext context) => Query.Of(
+    private static Query<AccountView> GetAccount(SegmentName name) => Query.Of(
         state => state.Access.Get(AccessKind.Account, name.Value) is { } account ? Read(account, state) : null,
-        (account, calendar) => account.View(calendar, context),
+        (account, calendar) => account.View(calendar),
         new AccessResult.NoAccount());
 
     /// <summary>Creates an account or replaces its roles.</summary>
@@ -116,12 +116,12 @@ internal static class AccessEndpoints
         {
             var account = cluster.Peek(state =>
                 Read(new AccessEntry(AccessKind.Account, name.Value, roles, state.Time, null), state)
-                    .View(state.Calendar, context));
+                    .View(state.Calendar));
             return precondition.DryRun(put, cluster, account with { Revision = null });
         }
 
         return Write(put, precondition, (AccessResult.Written _) => cluster.Peek(state =>
-            Read(state.Access.Get(AccessKind.Account, name.Value) ?? new AccessEntry(AccessKind.Account, name.Value, roles, state.Time, null), state).View(state.Calendar, context)));
+            Read(state.Access.Get(AccessKind.Account, name.Value) ?? new AccessEntry(AccessKind.Account, name.Value, roles, state.Time, null), state).View(state.Calendar)));
     }
 
     /// <summary>Deletes an account and immediately revokes its tokens.</summary>
@@ -188,14 +188,14 @@ internal static class AccessEndpoints
     }
 
     /// <summary>Lists roles and the permissions that they grant.</summary>
-    private static Query<Page<RoleView>> ListRoles(HttpContext context) => Query.Of(state =>
+    private static Query<Page<RoleView>> ListRoles() => Query.Of(state =>
     {
         var holders = ContentRevision.HoldersOfRoles(state.Access);
         return new Page<RoleView>([.. Rights.RolesOf(state.Access).Select(WithHolders)], null);
 
         RoleView WithHolders(RoleView role)
         {
-            var view = ViewOf(role, state, context) with { Accounts = holders[role.Name].Count() };
+            var view = ViewOf(role, state) with { Accounts = holders[role.Name].Count() };
             if (role.BuiltIn || state.Access.Get(AccessKind.Role, role.Name) is not { } stored)
             {
                 return view;
@@ -205,15 +205,14 @@ internal static class AccessEndpoints
         }
     });
 
-    private static RoleView ViewOf(RoleView role, ClusterState state, HttpContext context)
+    private static RoleView ViewOf(RoleView role, ClusterState state)
     {
-        var view = role with { Grants = PayloadAccess.InEffect(context, role.Grants) };
         if (role.BuiltIn)
         {
-            return view;
+            return role;
         }
 
-        return view with { Revision = DefinitionRevision.Of(state.Access.Get(AccessKind.Role, role.Name)) };
+        return role with { Revision = DefinitionRevision.Of(state.Access.Get(AccessKind.Role, role.Name)) };
     }
 
     /// <summary>Creates a role or replaces its permissions. The change applies immediately to all accounts with the role.</summary>
@@ -276,7 +275,7 @@ internal static class AccessEndpoints
     /// <summary>Nobody gives others what he does not have himself, or takes it from them.</summary>
     private static void RequireOwn(HttpContext context, IEnumerable<AccessGrant> grants)
     {
-        foreach (var grant in PayloadAccess.InEffect(context, grants))
+        foreach (var grant in grants)
         {
             context.Rights().Require(grant.Area, grant.Level, grant.Prefix);
         }
@@ -332,10 +331,10 @@ internal static class AccessEndpoints
 
     private sealed record Account(AccessEntry Entry, Rights Rights, List<AccessEntry> Owned, AccessEntry? Invitation)
     {
-        public AccountView View(LeaseCalendar calendar, HttpContext context) => new(
+        public AccountView View(LeaseCalendar calendar) => new(
             Entry.Name,
             Rights.View.Roles,
-            PayloadAccess.InEffect(context, Rights.View.Grants),
+            Rights.View.Grants,
             Times.Of(Entry.CreatedAt),
             [.. Of(AccessKind.Token).Select(token => ViewOf(token, calendar))],
             [.. Of(AccessKind.Passkey).Select(UserStore.ViewOf)],
