@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Client;
+using Quorate.Gateway.Api.Problems;
 using Quorate.Gateway.Replication;
 
 namespace Quorate.Gateway.Tests.Access;

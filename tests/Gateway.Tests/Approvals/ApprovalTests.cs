@@ -263,6 +263,7 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
     [InlineData("--Approvals:Operations=purgeQueue --Auth:Mode=None", "requires authentication")]
     [InlineData(
         "--Approvals:Operations=purgeQueue --Auth:Mode=Tokens --Auth:Oidc:ClientId=c --Auth:Jwt:Audience=a "
+        + "--Auth:Groups:all=viewer "
         + "--Auth:Oidc:Authority=https://login.microsoftonline.com/t/v2.0 --Auth:Jwt:Authority=https://sts.windows.net/t/",
         "Auth:Oidc:SubjectClaim=oid", "Auth:Jwt:SubjectClaim=oid")]
     public async Task Start_WithWhatCannotWork_SaysSo(string settings, params string[] problems)

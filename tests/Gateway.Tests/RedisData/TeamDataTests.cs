@@ -175,7 +175,7 @@ public sealed class TeamDataTests(GuardedFixture gateways) : RedisDataTestBase(g
         await Eventually.HoldsAsync(async () =>
         {
             var page = await Client.ListAuditAsync(resource: $"systems/{Name}/{resource}");
-            found = page.Items.FirstOrDefault(entry => entry.Result == "done");
+            found = page.Items.FirstOrDefault(entry => entry is { Result: "done", OperationId: not "readPayloads" });
             return found is not null;
         });
         Assert.Equal([$"systems/{Name}/{part}"], found!.Parts!);

@@ -79,8 +79,8 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
         var allow = string.Join(',', OperationGroups.Allowable("redis"));
         await using var system = await Fronted.AddAsync(
             gateways, $"redis://{redis.Address}?allow={allow}&payloads=granted&jobs=sidekiq:own");
-        await using var other = await Fronted.AddAsync(gateways, $"redis://{redis.Address}/0");
-        await using var otherDatabase = await Fronted.AddAsync(gateways, $"redis://{redis.Address}/1");
+        await using var other = await Fronted.AddAsync(gateways, $"redis://{redis.Address}/0?payloads=open");
+        await using var otherDatabase = await Fronted.AddAsync(gateways, $"redis://{redis.Address}/1?payloads=open");
         await system.RowAsync<SystemQueue>("celery:red", _ => true);
         var role = $"{system.Name}-red";
         await gateways.Admin.PutRoleAsync(role, []);
@@ -136,7 +136,7 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
     {
         using var kafka = new StubKafka();
         await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}?allow=replay&payloads=none");
-        await using var other = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}");
+        await using var other = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}?payloads=open");
         await gateways.Admin.PutRoleAsync(system.Name,
             [new(AccessAreas.Systems, AccessLevels.Manage, system.Name), new(AccessAreas.Systems, AccessLevels.Read, $"{other.Name}/red")]);
         using var api = new ApiClient(gateways.Plain.Address, token: await gateways.TokenAsync(system.Name, system.Name));
