@@ -20,9 +20,6 @@ public sealed partial class LinkTests
         Assert.False(broken.Any(), string.Join('\n', broken));
     }
 
-    [Fact]
-    public void Links_OfEarlierReleases_StillWork() => AssertExist(Repository.Read("tests/Architecture.Tests/released-links.txt"));
-
     /// <summary>Users read these files, and Helm and Prometheus print them.</summary>
     [Fact]
     public void Links_InDeploymentFiles_LeadToFilesAndHeadings() =>

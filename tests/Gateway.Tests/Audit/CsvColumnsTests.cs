@@ -14,7 +14,7 @@ public sealed class CsvColumnsTests(GuardedFixture gateways) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>The headers of 0.2.0. Programs read columns by position, so a new column must be the last.</summary>
+    /// <summary>Programs read columns by position, so a new column must be the last.</summary>
     [Theory]
     [InlineData("changes", "id,at,topic,severity,subject,message,who,code,arguments,region")]
     [InlineData("annotations", "id,at,topic,severity,subject,message,who,code,arguments,region")]
@@ -22,7 +22,7 @@ public sealed class CsvColumnsTests(GuardedFixture gateways) : IDisposable
     [InlineData("leaders", "leader,term,from,to,cause,votes,leaderlessMs,index,unrecorded,region")]
     [InlineData("audit", AuditColumns)]
     [InlineData("alerts", "id,rule,state,problem,series,resolvedAt,acknowledgedBy,silencedUntil,runbook,environment,group")]
-    public async Task ArchiveExport_HasTheReleasedColumnsInTheirOrder(string list, string columns) =>
+    public async Task ArchiveExport_HasItsColumnsInTheirOrder(string list, string columns) =>
         Assert.StartsWith(columns + "\n", await _http.GetStringAsync($"{Routes.ArchiveExport}?format=csv&list={list}"));
 
     [Fact]

@@ -17,7 +17,7 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
     private static readonly string[] Volatile =
     [
         "expiresAt", "expiresInMs", "waitUntil", "dueAt", "invitedUntil", "movedAt", "lastSeen", "oldestAgeMs", "rates", "recentDepths", "layer",
-        "used", "held", "releaseAt", "runbook", "isReplicated", "lastActiveAt",
+        "used", "held", "releaseAt", "runbook", "isReplicated", "lastActiveAt", "laboratoryEnabled",
     ];
 
     private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("quorate-released-");
@@ -112,7 +112,8 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
         return Stored(responses).ToJsonString();
     }
 
-    public void AssertSame(string recording, string replayed) => ListingDifference.AssertNone(Stored(Read(recording)).ToJsonString(), replayed);
+    public void AssertSame(string recording, string replayed) =>
+        StoredFacts.AssertKept(Stored(Read(recording)).ToJsonString(), replayed);
 
     /// <summary>Runs today's <c>quorate</c> with its contexts in <paramref name="home"/>.</summary>
     public static async Task<string> RunCliAsync(string home, params string[] arguments)

@@ -7,7 +7,7 @@ using Quorate.Gateway.Tests.Blobs;
 namespace Quorate.Gateway.Tests.Compatibility;
 
 /// <summary>
-/// Today's gateway opens the data directory of each release, returns what that release returned, and continues the work that was in progress. When a
+/// Today's gateway opens the data directory of each release, finds what that release stored, and continues the work that was in progress. When a
 /// test fails, fix the product: golden data is never written again. tests/Node.Tests/Golden/writer/workload.py shows what the data contains.
 /// </summary>
 public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixture<ReleasedDataFixture>
@@ -18,7 +18,7 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task State_IsWhatTheReleaseReturned(string release)
+    public async Task State_IsWhatTheReleaseStored(string release)
     {
         var data = releases[release];
 
@@ -32,7 +32,7 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task ArchiveTimelineAndAudit_AreWhatTheReleaseReturned_AlsoAfterNewEntries(string release)
+    public async Task ArchiveTimelineAndAudit_AreWhatTheReleaseStored_AlsoAfterNewEntries(string release)
     {
         var data = releases[release];
         var before = (await data.Admin.GetAsync($"{Api}/audit/verification")).Ok()["entries"].GetInt64();

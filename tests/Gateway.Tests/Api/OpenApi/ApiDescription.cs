@@ -12,8 +12,6 @@ internal sealed class ApiDescription(string text)
 
     public JsonElement Json { get; } = JsonElement.Parse(text);
 
-    public string Version => Json.GetProperty("info").GetProperty("version").GetString()!;
-
     public IReadOnlyList<DescribedOperation> Operations => field ??=
     [
         .. from path in Json.GetProperty("paths").EnumerateObject()

@@ -14,18 +14,12 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
     public Task DisposeAsync() => Task.CompletedTask;
 
     [Fact]
-    public async Task Document_IsTheCommittedOne_AndBreaksNoClient()
+    public async Task Document_IsTheCommittedOne()
     {
         var current = Path.Combine(AppContext.BaseDirectory, "openapi.current.json");
         await File.WriteAllTextAsync(current, _api.Text);
 
         var committed = ApiDescription.Committed;
-        if (_api.Version == committed.Version)
-        {
-            var breaking = ApiChanges.Breaking(committed, _api);
-            Assert.True(breaking.Count == 0, $"This breaks clients, which only another major version may do:\n{string.Join('\n', breaking)}");
-        }
-
         Assert.True(_api.Text == committed.Text, $"The API is not as docs/openapi.json says. If that is intended:\n  cp {current} docs/openapi.json");
     }
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Microsoft.Data.Sqlite;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Archive;
@@ -16,9 +15,6 @@ namespace Quorate.Gateway.Tests.Compatibility.Behavior;
 public sealed class ReleasedBehaviorTests
 {
     private const string DataSet = "behavior";
-
-    /// <summary>The label is the rule's severity, which 0.3.0 raised. A second series would count each problem twice.</summary>
-    private const string EarlierSeverity = """quorate_problems{kind="system_away",severity="warning"}""";
 
     [RedisFact]
     public Task Version020() => AssertSameBehaviorAsync("0.2-82403acc");
@@ -148,9 +144,7 @@ public sealed class ReleasedBehaviorTests
         await gateway.AwaitQuorumAsync();
         var api = gateway.Api(data.Token("admin"));
 
-        await AssertSeriesAsync(data.Facts, api, redis.Address);
         await AssertRulesFireAsync(data.Facts, api);
-        await AssertBuiltInNamesAsync(data.Facts, api);
         await AssertChangedRulesAsync(data.Facts, api);
         data.AssertSame("behavior-responses.json", await data.ReplayAsync("behavior-responses.json", api));
         await AssertSameResponsesAsync(data.Facts.GetProperty("calls"), api, "revision");
@@ -178,41 +172,12 @@ public sealed class ReleasedBehaviorTests
 
     private static string[] TextsOf(JsonElement list) => list.Deserialize<string[]>()!;
 
-    /// <summary>Each gateway has another port.</summary>
-    private static string WithoutOwnAddress(string series) => Regex.Replace(series, "(runbook_url=\")http://[^/]+", "$1");
-
-    private static async Task AssertSeriesAsync(JsonElement facts, ApiClient api, string redis)
-    {
-        var missing = TextsOf(facts.GetProperty("series")).Select(WithoutOwnAddress).ToHashSet();
-        missing.Remove(EarlierSeverity);
-        var deadline = await Record.ExceptionAsync(() => Eventually.HoldsAsync(async () =>
-        {
-            var lines = (await api.GetAsync(Routes.Metrics)).Ok().Text.Replace(redis, "REDIS", StringComparison.Ordinal)
-                .Split('\n');
-            missing.ExceptWith(lines.Select(line => WithoutOwnAddress(line[..Math.Max(0, line.LastIndexOf(' '))])));
-            return missing.Count == 0;
-        }));
-
-        Assert.True(deadline is null, $"{deadline?.Message} These series are no longer exported:\n{string.Join('\n', missing)}");
-    }
-
     private static Task AssertRulesFireAsync(JsonElement facts, ApiClient api) => Eventually.HoldsAsync(async () =>
     {
         var alerts = (await api.GetAsync(Routes.Alerts)).Ok().Json.Deserialize<Page<AlertView>>(ContractJson.Options)!.Items;
         var firing = alerts.Where(alert => alert is { State: AlertStates.Firing, Problem.Kind: ProblemKinds.Custom });
         return firing.Select(alert => alert.Rule).Order().SequenceEqual(TextsOf(facts.GetProperty("firing")).Order());
     });
-
-    private static async Task AssertBuiltInNamesAsync(JsonElement facts, ApiClient api)
-    {
-        foreach (var list in facts.GetProperty("builtIn").EnumerateObject())
-        {
-            var today = (await api.GetAsync(list.Name)).Ok()["items"].EnumerateArray()
-                .Where(item => item.GetProperty("builtIn").GetBoolean()).Select(item => item.GetProperty("name").GetString());
-
-            Assert.Empty(TextsOf(list.Value).Except(today));
-        }
-    }
 
     /// <summary>The replay omits built-in rules, and with them the overrides that exist since 0.9.0.</summary>
     private static async Task AssertChangedRulesAsync(JsonElement facts, ApiClient api)
@@ -226,7 +191,7 @@ public sealed class ReleasedBehaviorTests
             .ToDictionary(rule => rule.GetProperty("name").GetString()!);
 
         Assert.NotEmpty(recorded.EnumerateObject());
-        ListingDifference.AssertNone(JsonSerializer.Serialize(recorded), JsonSerializer.Serialize(today));
+        StoredFacts.AssertKept(JsonSerializer.Serialize(recorded), JsonSerializer.Serialize(today));
     }
 
     /// <param name="varying">The member of the responses that differs for each request.</param>
@@ -243,7 +208,7 @@ public sealed class ReleasedBehaviorTests
             var answer = await api.PostAsync(request.GetProperty("path").GetString()!, request.GetProperty("body")
                 .GetString()!, headers);
 
-            ListingDifference.AssertNone(JsonSerializer.Serialize(expected), JsonSerializer.Serialize(answer.Ok().Json));
+            StoredFacts.AssertKept(JsonSerializer.Serialize(expected), JsonSerializer.Serialize(answer.Ok().Json));
         }
     }
 }

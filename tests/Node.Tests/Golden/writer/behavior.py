@@ -1,6 +1,5 @@
 """Records what a release does with an attached Redis, alert rules and procedures. ReleasedBehaviorTests expects the same of today's gateway."""
 
-import re
 import subprocess
 import time
 from datetime import UTC, datetime, timedelta
@@ -274,16 +273,3 @@ def since_format_8(gateway: Gateway) -> tuple[list[str], list[dict[str, Any]]]:
         exchange(gateway, "systems/cache/actions/publish/orders", f'{{"value":"c","preview":"{preview}"}}', "publish-once"),
     ]
     return [f"/api/v1/{path}" for path in ("views", "kv/until/history", incident)], writes
-
-
-def series(gateway: Gateway, redis: str) -> list[str]:
-    """The gauges, which describe the state. Counters and histograms depend on the requests that a process has served."""
-    wait_for(lambda: b'reader="billing"' in gateway.send("GET", "/metrics").body, "Redis has been read")
-    text = gateway.send("GET", "/metrics").body.decode().replace(redis.removeprefix("redis://"), "REDIS")
-    gauges = set(re.findall(r"(?m)^# TYPE ((?:quorate|sync)_\w+) gauge$", text))
-    return sorted(found[0] for found in re.finditer(r"(?m)^(\w+)(\{.*\})?(?= )", text) if found[1] in gauges)
-
-
-def built_in(gateway: Gateway) -> dict[str, list[str]]:
-    paths = ("alerts/rules", "access/roles")
-    return {f"/api/v1/{path}": sorted(item["name"] for item in gateway.call("GET", path)["items"] if item["builtIn"]) for path in paths}

@@ -199,11 +199,9 @@ def write_behavior(release: Release, scratch: Path, output: Path) -> None:
                 "options": options,
                 "redis": behavior.BATCH_STREAM + behavior.REDIS,
                 "scheduledReader": scheduled_reader,
-                "builtIn": behavior.built_in(gateway),
                 "changedRules": changed_rules,
                 "firing": [*behavior.rules(gateway, log_format), behavior.raised_alert(gateway, notifications)],
                 "calls": behavior.procedures(gateway),
-                "series": behavior.series(gateway, redis),
             }
             reads, writes = behavior.since_format_8(gateway) if log_format >= 8 else ([], [])
             reads += behavior.since_version_4(gateway)
