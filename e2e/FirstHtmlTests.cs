@@ -71,8 +71,7 @@ public sealed class FirstHtmlTests(Chromium browser)
         await Expect(tab.QuorumSentence).ToHaveTextAsync("No open incidents in this view");
         await Expect(tab.TestId("nav-alerts-badge")).ToHaveCountAsync(0);
 
-        await tab.GoAsync("/q/systems?open=shop");
-        await tab.ExpectUrlAsync("/q/systems/shop");
+        await tab.GoAsync("/q/systems/shop");
         await Expect(tab.QuorumSentence).ToHaveTextAsync("1 open incident");
     }
 

@@ -32,7 +32,7 @@ public sealed class PayloadTests(Chromium browser)
 
         foreach (var look in Look.All)
         {
-            await using var viewer = await browser.OpenAsync(gateway, "/systems?open=cache", look, token);
+            await using var viewer = await browser.OpenAsync(gateway, "/systems/cache", look, token);
             await Expect(viewer.TestId("system-payloads")).ToContainTextAsync("payloads");
             foreach (var (name, path, shown) in Pages)
             {

@@ -68,7 +68,7 @@ public sealed class PermissionTests(SignInGateway shared, Chromium browser) : IC
         await Expect(bea.TestId("glass-broken")).ToBeVisibleAsync();
         await bea.ExpectLiveAsync();
         await bea.TestId("go-topology").ClickAsync();
-        await bea.TestId("nav-members").ClickAsync();
+        await bea.TestId("view-members").ClickAsync();
         await Expect(bea.TestId("member-add")).ToBeEnabledAsync();
     }
 }

@@ -29,7 +29,7 @@ public sealed class RedisKeysTests(Chromium browser)
             "--Systems:cache", $"redis://{redis.Address}?allow=keys,edit-key,expire-key,delete-key,claim-entries,ack-entries");
         await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemMember>("cache")).Items.Count == 1, "Redis is polled");
 
-        await using var tab = await browser.OpenAsync(gateway, "/systems?open=cache");
+        await using var tab = await browser.OpenAsync(gateway, "/systems/cache");
         await tab.TestId("keys-open").ClickAsync();
         await tab.Row("keys-folder", "user:*").GetByRole(AriaRole.Link).ClickAsync();
         await tab.Row("keys-row", "user:7").GetByRole(AriaRole.Link).ClickAsync();

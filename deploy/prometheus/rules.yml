@@ -1,6 +1,5 @@
 # Generated from the gateway's rules by DeployFilesTests. The gateway waits before it counts a problem, so these need no "for".
 # Each alert names its system and object. An alert with the label overflow="true" counts the objects beyond the first 50.
-# A problem that the gateway does not report by object, as before 0.4.0, fires without these labels.
 groups:
   - name: quorate
     rules:

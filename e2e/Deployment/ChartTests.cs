@@ -141,13 +141,14 @@ public sealed class ChartTests
     }
 
     [HelmFact]
-    public async Task Settings_overrideTheChartsDefaults_andEarlierImagesGetOnlyWhatTheyKnow()
+    public async Task Settings_overrideTheChartsDefaults()
     {
-        var chart = await Chart.RenderAsync("image.tag=0.4.0,gateways.settings.auth:signInLink=true");
+        var chart = await Chart.RenderAsync("gateways.settings.auth:signInLink=true");
         var gateway = chart.Gateways().Spec.Template.Spec.Containers.Single();
 
-        Assert.Equal(["HOME=/tmp", "auth__signInLink=true"], gateway.Env.Select(variable => $"{variable.Name}={variable.Value}"));
-        Assert.Equal(["lead", "lead"], chart.OfType<V1Job>().Select(hook => hook.Spec.Template.Spec.Containers.Single().Args[0]));
+        Assert.Equal(
+            ["HOME=/tmp", "Auth__AdminTokenTtl=15m", "auth__signInLink=true"],
+            gateway.Env.Select(variable => $"{variable.Name}={variable.Value}"));
     }
 
     [HelmFact]

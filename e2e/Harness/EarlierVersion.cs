@@ -10,9 +10,6 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
     /// <summary>The latest release.</summary>
     public static EarlierVersion Release { get; } = new("0.9.0", "3e7beacd", 11);
 
-    /// <summary>The last release whose chart and images do not guard a rollback.</summary>
-    public static EarlierVersion Version040 { get; } = new("0.4.0", "22a2c2c8", 8);
-
     /// <summary>
     /// The last release with the log format before today's. A test of the raise needs a node that lacks the newest
     /// format. Set this to <see cref="Release"/> when a format is added after a release.
@@ -84,7 +81,7 @@ internal sealed class EarlierVersionFactAttribute : FactAttribute
         Skip = LocalServer.WhyMissing("git") ?? (needsPostgres ? LocalPostgres.WhyMissing : null);
 
         // The oldest commit that the tests build. A clone that has it also has the later ones.
-        var commit = EarlierVersion.Version040.Commit;
+        var commit = EarlierVersion.PreviousFormat.Commit;
         try
         {
             Task.Run(() => EarlierVersion.GitAsync("cat-file", "-e", commit)).GetAwaiter().GetResult();

@@ -64,8 +64,7 @@ internal static class MotionCommands
         });
     }
 
-    /// <summary>Null without the flag, so that a gateway of an earlier version accepts the request.</summary>
-    public static bool? IsForced(Call call) => call.Get(Force) ? true : null;
+    public static bool IsForced(Call call) => call.Get(Force);
 
     /// <summary>What a motion would replace; null if there is nothing. The permission to vote does not include reading it.</summary>
     public static async Task<T?> IfReadableAsync<T>(this Task<T> read)

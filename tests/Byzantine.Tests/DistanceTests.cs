@@ -39,11 +39,11 @@ public sealed class DistanceTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    /// <summary>The test connects as a's further gateway. With a payload stream, it never reads that stream. Without one, it is release 0.2.0.</summary>
+    /// <summary>The test connects as a's further gateway. With a payload stream, it never reads that stream.</summary>
     [LinuxTheory(Needs.Tls13)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Votes_overtake_payloads_and_an_earlier_release_receives_whole_messages(bool hasPayloadStream)
+    public async Task Votes_overtake_payloads_and_messages_are_whole_until_the_payload_stream_is_open(bool hasPayloadStream)
     {
         await using var cluster = await TestCluster.StartAsync();
         using var deadline = new CancellationTokenSource(Eventually.Deadline);

@@ -210,7 +210,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
 
 
 def resume_headers(position: str | None) -> dict[str, str]:
-    """The cluster has a header of its own, which earlier gateways ignore."""
+    """The cluster has a header of its own."""
     if position is None:
         return {}
     return dict(zip(("Last-Event-ID", "Last-Event-Cluster"), position.split("@", 1)))

@@ -96,7 +96,7 @@ const backOff = (failures: number) => Math.min(FIRST_PAUSE_MS * 2 ** failures, L
 
 export const positionOf = ({ version, cluster }: api.LiveMessage): string => (cluster == null ? `${version}` : `${version}@${cluster}`);
 
-/** The cluster has a header of its own, which earlier gateways ignore. */
+/** The cluster has a header of its own. */
 function resumeHeaders(position: number | string | undefined): Record<string, string> {
   if (position === undefined || position === null) return {};
   const [version, cluster] = textOf(position, "after").split("@");

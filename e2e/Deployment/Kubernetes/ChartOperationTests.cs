@@ -72,7 +72,6 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         rm "$cluster"/down/*
         refuses 'must be one of' upgrade --set recovery.id=2,recovery.survivor=quorate-9,recovery.backup=
         refuses 'is empty' upgrade --set recovery.id=2,recovery.survivor=quorate-0,recovery.backup=
-        refuses 'needs images of 0.5.0' upgrade --set recovery.id=2,recovery.survivor=quorate-2,recovery.backup=,image.tag=0.4.0
 
         {{StepWithStoppedNodes("## Recover from a lost quorum", "## Rotate the CA")}}
         helm get notes quorate | grep 'quorate-2 was changed in place' >/dev/null
@@ -122,8 +121,6 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         touch "$cluster/down/quorate-1"
         kubectl wait --for=condition=Ready=false pod/quorate-1 --timeout=2m
         refuses 'these voters are behind, partitioned or down: quorate-1' upgrade --set format=11
-        refuses 'these pods are not ready: quorate-1' upgrade --set image.tag=0.4.0
-        refuses 'cannot read format 9' upgrade --set image.tag=0.4.0,format=9
 
         # A change that restarts no node is still possible.
         unchanged=$(revision)

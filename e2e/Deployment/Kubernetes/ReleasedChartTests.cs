@@ -32,9 +32,6 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
         settled 1
         secret_key ca.key | cmp - ca.key
 
-        # The released revisions guard a rollback, so a rotation does not require their deletion.
-        upgrade --set rotateCa=trust --dry-run=server >/dev/null
-
         api settings | grep '"key":"format","value":"{{EarlierVersion.Release.Format}}"' >/dev/null
         {{LocalKubernetes.Steps("### Keep a rollback possible", "## Grow the cluster")[1]}}
         settled 1

@@ -7,8 +7,8 @@ namespace Quorate.Cli.Config;
 /// <param name="Body">The request that makes the change, with its secret. Null for a deletion.</param>
 internal sealed record ConfigChange(ObjectId Id, string Action, IReadOnlyList<FieldChange> Fields, JsonObject? Body)
 {
-    /// <summary>The revision that the file was compared with. 0 for a new object; null if none was reported.</summary>
-    public long? Revision { get; init; }
+    /// <summary>The revision that the file was compared with. 0 for a new object.</summary>
+    public long Revision { get; init; }
 
     /// <summary>What has become of the change in <c>apply</c>.</summary>
     public string Status { get; set; } = ChangeStatus.NotApplied;
@@ -19,8 +19,7 @@ internal sealed record ConfigChange(ObjectId Id, string Action, IReadOnlyList<Fi
     {
         var method = Body is null ? HttpMethod.Delete : HttpMethod.Put;
         var route = Id.Section.Route(Id.Name);
-        return call.Client.WriteIfMatchAsync(
-            Revision, client => client.SendJsonAsync(method, route, ElementOf(Body), call.Reason, call.Stop));
+        return call.Client.IfMatch(Revision).SendJsonAsync(method, route, ElementOf(Body), call.Reason, call.Stop);
     }
 
     /// <summary>The compiler's version would print the secret.</summary>

@@ -34,7 +34,7 @@ internal static class ConfigCommands
         var document = ConfigExport.Document(gateway, sections);
         if (sections.Contains(ConfigSection.Rules) && !gateway.Stored(ConfigSection.Overrides).Any())
         {
-            // The rules imply an empty section, and earlier releases can then read the file.
+            // The rules imply an empty section.
             document.Remove(ConfigSection.Overrides.Name);
         }
 

@@ -7,9 +7,6 @@ namespace Quorate.Cli.Config;
 /// <summary>Compares a file with a gateway. It sends only reads and dry runs.</summary>
 internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConfig gateway)
 {
-    /// <summary>The parameter of a dry run that does not connect. A gateway of version 0.4.0 rejects it.</summary>
-    public const string ValidateOnly = "validateOnly";
-
     public ConfigFile File => file;
 
     public GatewayConfig Gateway => gateway;
@@ -42,18 +39,11 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
 
     /// <summary>Has the gateway validate a <c>PUT</c> without executing it.</summary>
     /// <param name="connects">Whether the gateway also tests the connection to a system.</param>
-    public async Task<JsonElement> DryRunAsync(ObjectId id, JsonObject body, bool connects = true)
+    public Task<JsonElement> DryRunAsync(ObjectId id, JsonObject body, bool connects)
     {
-        try
-        {
-            var offline = id.Section == Systems && !connects ? $"&{ValidateOnly}=true" : "";
-            var path = $"{id.Section.Route(id.Name)}?dryRun=true{offline}";
-            return await call.Client.SendJsonAsync(HttpMethod.Put, path, ConfigChange.ElementOf(body), call.Reason, call.Stop);
-        }
-        catch (QuorateException error) when (error.Problem.Field == "dryRun")
-        {
-            throw GatewayConfig.TooOld;
-        }
+        var offline = id.Section == Systems && !connects ? "&validateOnly=true" : "";
+        var path = $"{id.Section.Route(id.Name)}?dryRun=true{offline}";
+        return call.Client.SendJsonAsync(HttpMethod.Put, path, ConfigChange.ElementOf(body), call.Reason, call.Stop);
     }
 
     private static string MeasureOf(JsonNode? expression) => Comparison().Replace((string)expression!, "").Trim();
@@ -105,7 +95,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         }
 
         if (secretField is not null && !fields.Exists(field => field.Field == secretField)
-            && await SecretDiffersAsync(id, before!, connects: false))
+            && await SecretDiffersAsync(id, before!))
         {
             fields.Add(
                 new(secretField, ConfigChange.ElementOf(before![secretField]), Shown(secretField)) { SecretDiffers = true });
@@ -159,7 +149,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         gateway.Objects.TryGetValue(id, out var stored) ? ConfigSchema.Sorted(stored) : null;
 
     /// <summary>The gateway never returns a secret, but a dry run reports whether a request has the stored one.</summary>
-    private async Task<bool> SecretDiffersAsync(ObjectId id, JsonObject current, bool connects)
+    private async Task<bool> SecretDiffersAsync(ObjectId id, JsonObject current)
     {
         var field = id.Section.SecretField!;
         if (!((string)current[field]!).Contains(SystemConnection.Mask, StringComparison.Ordinal))
@@ -172,12 +162,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         probe.Remove("view");
         try
         {
-            return !(await DryRunAsync(id, probe, connects)).TryGetProperty("matchesStored", out _);
-        }
-        catch (QuorateException error) when (error.Problem.Field == ValidateOnly && !connects)
-        {
-            // Version 0.4.0 can only compare by connecting. The address is the stored one.
-            return await SecretDiffersAsync(id, current, connects: true);
+            return !(await DryRunAsync(id, probe, connects: false)).TryGetProperty("matchesStored", out _);
         }
         catch (QuorateException error) when (error.Problem.Field == field || error.Code == ErrorCodes.SystemUnavailable)
         {

@@ -9,8 +9,8 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     public const string FromSettings = "comes from the gateway's settings";
     public const string BuiltIn = "is built in";
 
-    /// <summary>For each of <see cref="Objects"/>; null if the gateway reports none.</summary>
-    private readonly Dictionary<ObjectId, long?> _revisions = [];
+    /// <summary>For each of <see cref="Objects"/>.</summary>
+    private readonly Dictionary<ObjectId, long> _revisions = [];
 
     public IdentityView Caller => caller;
 
@@ -35,9 +35,6 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
 
     /// <summary>The overrides that match no object.</summary>
     public HashSet<ObjectId> Unmatched { get; } = [];
-
-    public static ExitException TooOld =>
-        new(Exit.Failed, "The gateway is too old for this command. It needs version 0.4.0 or later.");
 
     public static async Task<GatewayConfig> ReadAsync(
         QuorateClient client, IReadOnlyList<ConfigSection> sections, CancellationToken stop)
@@ -64,19 +61,8 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         .Where(id => id.Section == section && !JsonNode.DeepEquals(Objects[id], Defaults.GetValueOrDefault(id)))
         .OrderBy(id => id.Name, StringComparer.Ordinal);
 
-    /// <summary>
-    /// The value for <c>If-Match</c>, which is 0 for a new object. Null if the gateway rejects the header.
-    /// </summary>
-    public long? RevisionOf(ObjectId id)
-    {
-        if (_revisions.TryGetValue(id, out var revision))
-        {
-            return revision;
-        }
-
-        // A gateway before version 0.6.0 would use up an approval before it rejected the header.
-        return _revisions.ContainsValue(null) ? null : 0;
-    }
+    /// <summary>The value for <c>If-Match</c>, which is 0 for a new object.</summary>
+    public long RevisionOf(ObjectId id) => _revisions.GetValueOrDefault(id);
 
     public bool Has(ObjectId id) => Objects.ContainsKey(id) || WhyReadOnly(id) is not null;
 
@@ -115,7 +101,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         if (whyReadOnly is null)
         {
             Objects[id] = FieldsOf(id.Section, view);
-            _revisions[id] = revision;
+            _revisions[id] = revision ?? 0;
         }
         else
         {
@@ -143,10 +129,6 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
             catch (QuorateException error) when (error.Code == ErrorCodes.SystemNotFound)
             {
                 ReadOnly[id] = system.Region is null ? "was removed a moment ago" : $"belongs to the region {system.Region}";
-            }
-            catch (QuorateException error) when (error.Problem.Status == 404)
-            {
-                throw TooOld;
             }
         }
     }
@@ -197,7 +179,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
             Add(id, rule, rule.Revision);
             if (rule.BuiltIn)
             {
-                Defaults[id] = FieldsOf(Rules, rule.Defaults ?? throw TooOld);
+                Defaults[id] = FieldsOf(Rules, rule.Defaults!);
             }
 
             AddOverrides(rule);

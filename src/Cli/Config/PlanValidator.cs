@@ -150,9 +150,9 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
                 plan.Gateway.Unmatched.Add(change.Id);
             }
         }
-        catch (QuorateException error) when (isDiff && error.Problem is { Status: 403 } or { Field: ConfigPlan.ValidateOnly })
+        catch (QuorateException error) when (isDiff && error.Problem.Status == 403)
         {
-            // The account that applies the file, or a later gateway, has to check this change.
+            // The account that applies the file has to check this change.
         }
         catch (QuorateException error) when (error.Code == ErrorCodes.SystemUnavailable)
         {

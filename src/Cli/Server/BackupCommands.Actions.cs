@@ -198,10 +198,6 @@ internal static partial class BackupCommands
         {
             await ClientOf(call).ConfirmBackupAsync(call.Stop);
         }
-        catch (QuorateException error) when (error.Problem.Status == 404)
-        {
-            // A gateway of an earlier release, which has counted the download.
-        }
         catch (Exception error) when (ExitException.CodeOf(error) is { } code)
         {
             throw new ExitException(code, $"{name} is stored and verified, but the cluster has not recorded it: {error.Message}");

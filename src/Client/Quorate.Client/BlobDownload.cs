@@ -123,7 +123,7 @@ internal sealed class BlobDownload(Stream first, long size, string etag, BlobDow
             throw new IOException($"{interrupted}: {error.Message}", error);
         }
 
-        // A proxy can ignore Range, and a gateway before version 0.5.0 ignores If-Match.
+        // A proxy can ignore Range and If-Match.
         if (response.Content.Headers.ContentRange?.From != _offset || response.Headers.ETag?.Tag != etag)
         {
             response.Dispose();

@@ -48,27 +48,6 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     /// <summary>For objects whose revision is a string, such as documents and blobs.</summary>
     internal QuorateClient IfMatch(string tag) => Copy(copy => copy._ifMatch = tag);
 
-    /// <summary>Sends a write with <see cref="IfMatch(long)"/>, if the gateway supports that for its object.</summary>
-    /// <param name="revision">Null if the gateway reported none. That of a new object is 0.</param>
-    internal async Task WriteIfMatchAsync(long? revision, Func<QuorateClient, Task> write)
-    {
-        if (revision is null)
-        {
-            await write(this);
-            return;
-        }
-
-        try
-        {
-            await write(IfMatch(revision.Value));
-        }
-        catch (QuorateException rejected) when (rejected.Problem is { Status: 400, Field: "If-Match" })
-        {
-            // A gateway before version 0.6.0 rejects the header on most routes, and changes nothing.
-            await write(this);
-        }
-    }
-
     /// <summary>A client that passes the errors that its renewals, consumers, workers and watches survive to a callback.</summary>
     /// <remarks>
     /// Without one, a client from dependency injection logs them, and any other client writes them to standard error.

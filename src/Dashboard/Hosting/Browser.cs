@@ -62,7 +62,7 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
         }
         catch (Exception exception) when (exception is JSException or JSDisconnectedException or TaskCanceledException)
         {
-            // The page of an earlier release lacks the function. The values of the cookies remain.
+            // The browser has not answered. The values of the cookies remain.
         }
     }
 

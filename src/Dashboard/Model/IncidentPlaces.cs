@@ -2,7 +2,7 @@ namespace Quorate.Dashboard.Model;
 
 internal static class IncidentPlaces
 {
-    /// <summary>The id of an alert opens its incident too, which covers a gateway of an earlier release.</summary>
+    /// <summary>The id of an alert opens its incident too.</summary>
     public static string Of(AlertView alert) =>
         ShownRegion.Keep(Routes.IncidentPage(alert.IncidentId ?? alert.Id), alert.Problem.Region);
 

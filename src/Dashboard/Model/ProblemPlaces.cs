@@ -32,7 +32,7 @@ public static class ProblemPlaces
         (problem.Info.About, page, target.Subject) switch
     {
         (ProblemObject.Conflict or ProblemObject.Reader, _, { } id) => SystemPlaces.Of(target.Facet!, open: id),
-        (ProblemObject.System, Addresses.Systems, var system) => Addresses.With(page, (SystemPlaces.OpenField, system)),
+        (ProblemObject.System, Addresses.Systems, { } system) => SystemTabs.Home(system),
         (ProblemObject.System, _, not null) when IsOfServer(problem) => KeyPlaces.Server(target.System, problem.Detail),
         (ProblemObject.System, _, not null) => Addresses.With(page, ("filter", target.System)),
         (ProblemObject.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>

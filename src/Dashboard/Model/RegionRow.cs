@@ -13,10 +13,9 @@ public sealed record RegionRow(
     public bool IsAtLeast { get; init; }
 
     /// <summary>Further voters that may fail before writes stop.</summary>
-    public int Survives => Leader is null ? 0 : FaultTolerance ?? Math.Max(0, HealthyVoters - (Voters / 2) - 1);
+    public int Survives => Leader is null ? 0 : FaultTolerance;
 
-    /// <summary>Null for a region of 0.8.0, which does not report it.</summary>
-    internal int? FaultTolerance { get; init; }
+    internal int FaultTolerance { get; init; }
 
     /// <summary>Whether the region's gateway lacks contact with a leader that may exist.</summary>
     internal bool IsCutOff { get; init; }
@@ -51,7 +50,7 @@ public sealed record RegionRow(
     private static RegionRow Other(RegionView region, double? behind) => region.Quorum is { } quorum
         ? new RegionRow(region.Id, quorum.Leader, null, quorum.Term, quorum.Voters, quorum.HealthyVoters, quorum.WritesPerSecond, quorum.WriteP99Ms, behind)
         {
-            FaultTolerance = quorum.FaultTolerance,
+            FaultTolerance = quorum.FaultTolerance ?? 0,
             IsCutOff = quorum.IsCutOff,
         }
         : new RegionRow(region.Id, null, null, 0, 0, 0, null, null, behind);

@@ -170,7 +170,7 @@ public class LayoutTests : ConsoleContext
         ShowCluster(Examples.Cluster());
         Eventually(layout, () => Assert.Equal("healthy", Find(layout, "quorum-sentence").GetAttribute("data-severity")));
 
-        Assert.Empty(All(layout, "nav-cluster-badge"));
+        Assert.Empty(All(layout, "nav-topology-badge"));
         Assert.Empty(All(layout, "nav-data-badge"));
     }
 

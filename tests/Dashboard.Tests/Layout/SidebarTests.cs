@@ -54,7 +54,7 @@ public class SidebarTests : ConsoleContext
     [InlineData("/access", "nav-members", "/topology?view=members")]
     [InlineData("/settings", "nav-members", "/topology?view=members")]
     [InlineData("/kv", "nav-elections", "/elections")]
-    public void MovedPage_HasOneLink_WhereAnEarlierScriptLooksForIt(string address, string testId, string target)
+    public void RelatedPage_HasOneLink(string address, string testId, string target)
     {
         var layout = Frame(address);
 

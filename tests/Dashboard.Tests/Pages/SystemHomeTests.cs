@@ -56,14 +56,6 @@ public class SystemHomeTests : ConsoleContext
     }
 
     [Fact]
-    public void AddressOfThePanel_OpensTheHome()
-    {
-        var page = Open<SystemsPage>("/systems?open=jobs");
-
-        Eventually(page, () => Assert.Equal("/systems/jobs", Address));
-    }
-
-    [Fact]
     public void Figures_SumTheQueuesAndPrimaries_AndAreUnknownInAnOutage()
     {
         var page = OpenHome();

@@ -143,14 +143,14 @@ public sealed class AccessTests : IAsyncLifetime
     {
         await _admin.PutRoleAsync("watcher", [new(AccessAreas.Keys, AccessLevels.Read)]);
         var tickets = _cluster.Service<ConsoleTickets>();
-        using var lasting = Http(tickets.For(new SignedIn("ada", "oidc", ["watcher"], DateTimeOffset.UtcNow.AddDays(100))));
+        using var lasting = Http(tickets.For(new SignedIn("ada", "jwt:issuer", ["watcher"], DateTimeOffset.UtcNow.AddDays(100))));
         Assert.Equal(["watcher"], (await lasting.GetFromJsonAsync<IdentityView>(Routes.Identity, ContractJson.Options))!.Roles);
         using var watched = await lasting.GetAsync(Routes.WatchKeys, HttpCompletionOption.ResponseHeadersRead);
         var staying = watched.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
 
         await Eventually.SetUpWithinLeaseAsync(2000, async ms =>
         {
-            using var brief = Http(tickets.For(new SignedIn("ada", "oidc", ["watcher"], DateTimeOffset.UtcNow.AddMilliseconds(ms))));
+            using var brief = Http(tickets.For(new SignedIn("ada", "jwt:issuer", ["watcher"], DateTimeOffset.UtcNow.AddMilliseconds(ms))));
             using var ending = await brief.GetAsync(Routes.WatchKeys, HttpCompletionOption.ResponseHeadersRead);
             if (ending.StatusCode == HttpStatusCode.Unauthorized)
             {

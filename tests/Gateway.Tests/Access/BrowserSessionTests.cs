@@ -55,10 +55,13 @@ public sealed class BrowserSessionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task SessionOf070_KeepsItsMappedRoles_UntilItsSignOut()
+    public async Task SessionOfAProvider_HasTheRolesOfItsGroups_UntilItsSignOut()
     {
         var until = DateTimeOffset.UtcNow.AddHours(1);
-        var session = new SignedIn("ada", "oidc", ["admin", "viewer"], until);
+        var session = new SignedIn("ada", "oidc", ["admin"], until)
+        {
+            Groups = _first.Service<GroupRoles>().Pack(["staff"]),
+        };
         var format = _first.Service<IOptionsMonitor<CookieAuthenticationOptions>>().Get("Cookies").TicketDataFormat;
         using var browser = new TestBrowser { Session = format.Protect(new(session.ToPrincipal(), "Cookies")) };
         using var copy = browser.Copy();

@@ -85,7 +85,7 @@ public sealed class OwnershipTests : IAsyncLifetime
     public async Task Session_OfAnAccount_IsOfNoUseToWhoeverHasItsNameAtAProvider()
     {
         var id = (await _alice.PostAsync(Routes.Sessions, """{"ttlMs":60000,"name":"importer"}"""))["id"].GetString()!;
-        using var namesake = new ApiClient(_cluster.Address, token: _cluster.Service<ConsoleTickets>().For(new SignedIn("alice@example.org", "oidc", ["developer"], DateTimeOffset.UtcNow.AddHours(1))));
+        using var namesake = new ApiClient(_cluster.Address, token: _cluster.Service<ConsoleTickets>().For(new SignedIn("alice@example.org", "jwt:issuer", ["developer"], DateTimeOffset.UtcNow.AddHours(1))));
 
         AssertForbidden(await namesake.PostAsync($"{Routes.Session(id)}/keepalive"));
         (await _alice.PostAsync($"{Routes.Session(id)}/keepalive")).Ok();

@@ -125,8 +125,8 @@ public sealed class OverrideTests(OverrideTests.Site site) : IClassFixture<Overr
         await ChangeFirstAsync();
         await GuardedFixture.RefusedAsync(ErrorCodes.RevisionMismatch, ChangeFirstAsync());
 
-        Task ChangeFirstAsync() => _admin.WriteIfMatchAsync(
-            overrides[0].Revision, client => client.PutAlertOverrideAsync(QueueGrowing, OneObject, "q0", new(Threshold: 7)));
+        Task ChangeFirstAsync() => _admin.IfMatch(overrides[0].Revision!.Value)
+            .PutAlertOverrideAsync(QueueGrowing, OneObject, "q0", new(Threshold: 7));
     }
 
     [Fact]
@@ -156,22 +156,6 @@ public sealed class OverrideTests(OverrideTests.Site site) : IClassFixture<Overr
             .Any(each => each is { Rule: NodeBehind, Subject: "far", Enabled: false }));
     }
 
-    [Fact]
-    public async Task Release080_ReadsARuleWithGrace_AndItsWriteKeepsTheOverrides()
-    {
-        const string Higher = "follower.lag_seconds > 60";
-        var released = new SharedRecords<ReleasedRule>(RecordBudget.Rules);
-        await _admin.UpdateAlertRuleAsync(FollowerBehind, new(Expression: Higher) { KeepsGrace = true });
-        await _admin.PutAlertOverrideAsync(FollowerBehind, OneObject, "far", new(Threshold: 600));
-        Assert.True((await _admin.UpdateAlertRuleAsync(FollowerBehind, new(Severity: "info"))).KeepsGrace);
-
-        var read = released.Read(site.Gateway.Cluster)[FollowerBehind];
-        Assert.True(read.Value is { Expression: Higher, Severity: "info", ForMs: 120_000, Enabled: true });
-        Assert.True(await released.TryPutAsync(site.Gateway.Cluster, FollowerBehind, read.Value, read.Revision, default));
-
-        Assert.True(await RuleAsync(FollowerBehind) is { Expression: Higher, KeepsGrace: false, Overrides: [{ Threshold: 600 }] });
-    }
-
     private async Task<AlertRuleView> RuleAsync(string name) =>
         (await _admin.ListAlertRulesAsync()).Items.Single(rule => rule.Name == name);
 
@@ -198,7 +182,4 @@ public sealed class OverrideTests(OverrideTests.Site site) : IClassFixture<Overr
 
         public void Dispose() => _http.Dispose();
     }
-
-    /// <summary>A stored rule, as release 0.8.0 declares it.</summary>
-    private sealed record ReleasedRule(string Severity, string Advice, long ForMs = 0, string? Expression = null, bool Enabled = true);
 }

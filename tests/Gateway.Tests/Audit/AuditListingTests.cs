@@ -59,13 +59,14 @@ public sealed class AuditListingTests(Databases databases)
         Assert.Equal(["a"], (await client.ListAuditAsync(resource: Roles, to: Earlier.AddDays(1))).Items.Select(NameOf));
         Assert.Null((await ReadPagesAsync([client], limit: 100, from: first.At))[^1].End);
 
-        // The two forms of cursor that release 0.4.0 returns.
-        foreach (var cursor in (string[])[Cursor.Of(first.Id), Cursor.Of($"{Earlier.AddDays(1).ToUnixTimeMilliseconds()} ")])
+        var ofVersion090 = Cursor.Of($"{Earlier.AddDays(1).ToUnixTimeMilliseconds()} ");
+        var continued = await client.ListAuditAsync(resource: $"{Roles}/a", cursor: ofVersion090);
+        Assert.Equal("a", NameOf(continued.Items.Single()));
+        foreach (var invalid in (string[])[Cursor.Of("{"), Cursor.Of(first.Id)])
         {
-            Assert.Equal("a", NameOf((await client.ListAuditAsync(resource: $"{Roles}/a", cursor: cursor)).Items.Single()));
+            (await cluster.Api.GetAsync($"{Routes.Audit}?cursor={invalid}"))
+                .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "cursor");
         }
-
-        (await cluster.Api.GetAsync($"{Routes.Audit}?cursor={Cursor.Of("{")}")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "cursor");
     }
 
     [PostgresFact]

@@ -150,22 +150,6 @@ public sealed class ElectionRowTests
         ]);
     }
 
-    [Fact]
-    public async Task ReleasedGatewayOfAnotherRegion_GetsNoElections_BecauseItWouldNotApplyTheirPermissions()
-    {
-        await using var gateway = await ClusterFixture.StartAsync();
-        using var http = new HttpClient { BaseAddress = gateway.Address };
-        var client = new QuorateClient(http);
-        await client.CampaignAsync("secret", new("w1", TtlMs: LongMs));
-        await Eventually.HoldsAsync(async () => (await RowsAsync(client)).Count == 2);
-
-        http.DefaultRequestHeaders.Add("Quorate-Idle", "False");
-        Assert.Equal("log", Assert.Single(await RowsAsync(client)).Name);
-
-        http.DefaultRequestHeaders.Add("Quorate-Elections", "True");
-        Assert.Equal(2, (await RowsAsync(client)).Count);
-    }
-
     [Theory]
     [InlineData("orders/scheduler", true)]
     [InlineData("billing/scheduler", false)]

@@ -86,7 +86,7 @@ public sealed class TeamDataTests(GuardedFixture gateways) : RedisDataTestBase(g
     }
 
     [RedisFact]
-    public async Task Receipt_BelongsToItsAccount_UnlessAnEarlierReleaseIssuedIt()
+    public async Task Receipt_BelongsToItsAccount_UnlessItWasIssuedWithoutAuthentication()
     {
         var redis = await AttachAllAsync();
         var ids = await ProduceAsync("orders:new", "a");

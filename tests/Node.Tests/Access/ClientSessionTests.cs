@@ -72,30 +72,22 @@ public sealed class ClientSessionTests : IDisposable
     [Fact]
     public void Client_that_sends_a_frame_too_large_is_disconnected() => AssertDisconnected(client => client.SendBytes(0xFF, 0xFF, 0xFF, 0xFF));
 
+    [Fact]
+    public void Client_before_version_090_is_disconnected() =>
+        AssertDisconnected(client => client.Send(new ClientRequest.Hello(ClientProtocol.WithoutFormats - 1)));
+
     [Theory]
-    [InlineData(ClientProtocol.WithoutDiskSize, false)]
-    [InlineData(ClientProtocol.Version, true)]
-    public void Size_of_the_disk_is_told_to_clients_that_can_read_it(byte version, bool told)
+    [InlineData(ClientProtocol.WithoutFormats)]
+    [InlineData(ClientProtocol.Version)]
+    public void Supported_client_receives_the_size_of_the_disk_and_the_contacts(byte version)
     {
         using var client = new RawClient(_cluster.AwaitLeader());
 
         client.Send(new ClientRequest.Hello(version));
 
         Assert.Equal(new ClientReply.Welcome(version), client.Read());
-        Assert.Equal(told, Assert.IsType<ClientReply.Report>(client.Read()).Status.Disk.TotalBytes > 0);
-    }
-
-    [Theory]
-    [InlineData(ClientProtocol.WithoutObservations, false)]
-    [InlineData(ClientProtocol.Version, true)]
-    public void Contacts_are_reported_only_to_clients_that_can_read_them(byte version, bool isReported)
-    {
-        using var client = new RawClient(_cluster.AwaitLeader());
-
-        client.Send(new ClientRequest.Hello(version));
-
-        Assert.Equal(new ClientReply.Welcome(version), client.Read());
-        Assert.Equal(isReported, Assert.IsType<ClientReply.Report>(client.Read()).Status.Observations is not null);
+        var status = Assert.IsType<ClientReply.Report>(client.Read()).Status;
+        Assert.True(status is { Disk.TotalBytes: > 0, Observations: not null });
     }
 
     [Fact]

@@ -128,6 +128,6 @@ internal sealed class ScriptedCluster
     }
 
     private PeerContact ContactOf(string from, string to) => new(
-        new(from), IsConnected: true, HasReceived: true, Silence(from, to), SendsProbes: true, PartialBytes: 0,
+        new(from), IsConnected: true, HasReceived: true, Silence(from, to), PartialBytes: 0,
         TimeSpan.FromMilliseconds(1), SinceEcho: Silence(to, from));
 }

@@ -16,10 +16,6 @@ The result is random, so it is computed once for all templates. Each pod signs w
 {{- $live := lookup "v1" "Secret" .Release.Namespace $name }}
 {{- $data := pick ($live.data | default dict) "secret" "ca.crt" "ca.key" "next.key" }}
 {{- $step := dig "metadata" "annotations" "quorate/ca-rotation" "" $live }}
-{{- $secretBefore := dig "metadata" "annotations" "quorate/secret-checksum" "" $live }}
-{{- if and $secretBefore (ne $secretBefore (get $data "secret" | sha256sum)) (include "quorate.installed" . | fromJson).state.guardedSince }}
-{{- include "quorate.requireGuardedHistory" (list . "secret" "cluster secret") }}
-{{- end }}
 {{- $fresh := genCAWithKey (print "Quorate " (randAlphaNum 8)) 3650 (genPrivateKey "ecdsa") }}
 {{- $wanted := .Values.rotateCa | default $step }}
 {{- if not $data }}
@@ -56,9 +52,7 @@ The result is random, so it is computed once for all templates. Each pod signs w
 {{- $root := first . }}
 {{- $next := get (dict "" "trust" "trust" "sign" "sign" "retire" "retire" "trust") (index . 1) }}
 {{- if ne $next (last .) }}{{ fail (printf "rotateCa: the next step is %s, not %s" $next (last .)) }}{{ end }}
-{{- if include "quorate.hasEarlierImages" $root }}{{ fail "rotateCa needs images of 0.5.0 or later" }}{{ end }}
 {{- include "quorate.requireRollout" (list $root "rotateCa") }}
-{{- include "quorate.requireGuardedHistory" (list $root "rotateCa" "CA") }}
 {{- end }}
 
 {{/* Takes the root and the values of a component. Pods read the CA at startup, so each step of a rotation restarts them. */}}

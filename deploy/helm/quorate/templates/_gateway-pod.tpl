@@ -45,8 +45,7 @@ spec:
       env:
         - { name: HOME, value: /tmp }
         {{- /* Many people can read a pod's log, and a pod's token must end with the pod. gateways.settings can override both. */}}
-        {{- $defaults := dict "Auth__SignInLink" "false" }}
-        {{- if not (include "quorate.hasEarlierImages" .) }}{{ $_ := set $defaults "Auth__AdminTokenTtl" "15m" }}{{ end }}
+        {{- $defaults := dict "Auth__SignInLink" "false" "Auth__AdminTokenTtl" "15m" }}
         {{- $given := keys (.Values.gateways.settings | default dict) | join "," | replace ":" "__" | lower | splitList "," }}
         {{- range $key, $value := $defaults }}
         {{- if not (has (lower $key) $given) }}

@@ -104,11 +104,6 @@ imagePullPolicy: {{ empty $isPulled | ternary "Never" "IfNotPresent" }}
 securityContext: {{ include "quorate.override" (list $restricted $root.Values.securityContext (last .).securityContext) }}
 {{- end }}
 
-{{/* Not empty if the images are of a release that has no `preflight` command and no `Auth:AdminTokenTtl`. */}}
-{{- define "quorate.hasEarlierImages" -}}
-{{ regexFind "^v?0\\.[1-4]\\.0$" (.Values.image.tag | default "") }}
-{{- end }}
-
 {{/* The account of a hook. An account that the chart creates may not exist yet. */}}
 {{- define "quorate.hookAccount" -}}
 {{- $account := .Values.serviceAccount | default dict }}

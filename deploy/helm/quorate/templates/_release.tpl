@@ -47,24 +47,6 @@ What the chart reads from the installed release. `lookup` finds nothing under `h
 {{- if and $isChanged (ne (.Values.nodes.updateStrategy | default "") "OnDelete") }}true{{ end }}
 {{- end }}
 
-{{/*
-Takes the root, the value that retires a credential, and its name. A rollback runs the hooks of its target, and those of earlier charts
-and images would reinstall that credential. Fails while such revisions exist.
-*/}}
-{{- define "quorate.requireGuardedHistory" -}}
-{{- $root := first . }}
-{{- $namespace := $root.Release.Namespace }}
-{{- $since := (include "quorate.installed" $root | fromJson).state.guardedSince | default $root.Release.Revision | int }}
-{{- range (lookup "v1" "Secret" $namespace "").items }}
-{{- $labels := .metadata.labels | default dict }}
-{{- if and (eq ($labels.owner | default "") "helm") (eq ($labels.name | default "") $root.Release.Name) (lt (int $labels.version) $since) }}
-{{- if eq $since (int $root.Release.Revision) }}{{ fail (printf "%s: first upgrade to this chart without %s" (index $ 1) (index $ 1)) }}{{ end }}
-{{- $command := printf "kubectl -n %s delete secret -l 'owner=helm,name=%s,version<%d'" $namespace $root.Release.Name $since }}
-{{- fail (printf "%s: a rollback to a revision before %d would reinstall the retired %s. Delete those revisions first: %s" (index $ 1) $since (last $) $command) }}
-{{- end }}
-{{- end }}
-{{- end }}
-
 {{/* Fails unless all pods of nodes and gateways run the current template. Takes the root and the value that needs this. */}}
 {{- define "quorate.requireRollout" -}}
 {{- $root := first . }}

@@ -6,11 +6,10 @@ Pod 0 is restarted last. With the leader there, leadership does not pass from on
 {{- $nodes := .Values.nodes }}
 {{- $installed := include "quorate.installed" . | fromJson }}
 {{- $isSingle := eq (int $nodes.replicas) 1 }}
-{{- $hasEarlierImages := include "quorate.hasEarlierImages" . }}
 {{- $hooks := dict }}
 {{- /* Render-only tools also run the hook at the first installation. They turn it off with leaderLast. */}}
-{{- if or $nodes.leaderLast (and $installed.isConnected (not $hasEarlierImages)) }}
-{{- if not (and $hasEarlierImages $isSingle) }}{{ $_ := set $hooks "pre-rollback" "pre-rollback" }}{{ end }}
+{{- if or $nodes.leaderLast $installed.isConnected }}
+{{- $_ := set $hooks "pre-rollback" "pre-rollback" }}
 {{- /* Without a ready node there is no quorum to protect, and the upgrade may be the repair. */}}
 {{- if or (not $installed.isConnected) (has true (values $installed.pods)) }}{{ $_ := set $hooks "pre-upgrade" "leader-last" }}{{ end }}
 {{- end }}
@@ -44,12 +43,6 @@ spec:
         - name: lead
           {{- include "quorate.container" (list $ "node" $.Values.gateways) | nindent 10 }}
           args:
-            {{- if $hasEarlierImages }}
-            - lead
-            - {{ $name }}-0
-            - --peers={{ include "quorate.peers" $ }}
-            - --secret-file=/secret/secret
-            {{- else }}
             - preflight
             - --id=$(POD)
             {{- include "quorate.nodeOptions" $ | nindent 12 }}
@@ -72,7 +65,6 @@ spec:
             {{- end }}
             {{- range $file, $content := $fixed }}
             - --unchanged=/current/{{ $file }}={{ sha256sum $content }}
-            {{- end }}
             {{- end }}
             {{- end }}
             - --tls=/tls/gateway

@@ -133,10 +133,7 @@ spec:
 {{- if or (ne (get $claims $first) "Bound") (ge (trimPrefix (print $name "-") $first | int) (int .Values.nodes.replicas)) }}
 {{- fail (printf "recovery.survivor must be one of the %d node pods and have a volume, but is %q. Volumes exist for: %s" (int .Values.nodes.replicas) $first (keys $claims | sortAlpha | join ", ")) }}
 {{- end }}
-{{- /* A StatefulSet recreates a lost claim, so the volume can be empty. Images before 0.5.0 cannot detect that. */}}
-{{- if include "quorate.hasEarlierImages" . }}
-{{- fail "recovery.survivor needs images of 0.5.0 or later. Set image.tag in the same command." }}
-{{- end }}
+{{- /* A StatefulSet recreates a lost claim, so the volume can be empty. */}}
 {{- $verify := list "verify" "--data=/data/node" "--survivor" }}
 {{- include "quorate.recoveryJob" (merge (dict "name" "verify" "weight" -1 "image" "node" "run" (dict "args" $verify)) $job) }}
 {{- include "quorate.recoveryMarker" (list . 0 $wanted) }}

@@ -7,7 +7,6 @@ metadata:
   labels: {{ include "quorate.labels" (list $ "secret") }}
   annotations:
     helm.sh/resource-policy: keep
-    quorate/secret-checksum: {{ sha256sum .data.secret | quote }}
     {{- with .step }}
     quorate/ca-rotation: {{ . }}
     {{- end }}

@@ -13,21 +13,6 @@
 {{- fail (printf "nodes.replicas: the pod %s is still a member. Run `quorate members remove %s`, wait until the pod is not ready, and repeat this command." $pod $pod) }}
 {{- end }}
 {{- end }}
-{{- /* Images before 0.5.0 cannot run the hook, so the template makes the checks that need no connection to the nodes. */}}
-{{- if include "quorate.hasEarlierImages" . }}
-{{- if gt (int .Values.format) 8 }}{{ fail (printf "format: the images of %s cannot read format %d" .Values.image.tag (int .Values.format)) }}{{ end }}
-{{- $kept := 0 }}
-{{- $down := list }}
-{{- range $pod, $isReady := $installed.pods }}
-{{- if lt (trimPrefix (print $name "-") $pod | int) (int $.Values.nodes.replicas) }}
-{{- $kept = add1 $kept }}
-{{- if not $isReady }}{{ $down = append $down $pod }}{{ end }}
-{{- end }}
-{{- end }}
-{{- if and $hasQuorum $down (ge (mul 2 (add1 (len $down))) $kept) (include "quorate.restartsNodes" .) }}
-{{- fail (printf "restarting a node would lose the quorum, because these pods are not ready: %s. Repair them first, or set nodes.updateStrategy=OnDelete." (join ", " $down)) }}
-{{- end }}
-{{- end }}
 {{- $wanted := include "quorate.fixedValues" . | fromJson }}
 {{- range $part, $workload := dict "nodes" $name "gateways" (include "quorate.gateways" .) }}
 {{- range dig "spec" "volumeClaimTemplates" list (lookup "apps/v1" "StatefulSet" $namespace $workload) }}
@@ -52,6 +37,3 @@ data:
   {{- toYaml $wanted | nindent 2 }}
   nodes.replicas: {{ int .Values.nodes.replicas | quote }}
   podChecksum: {{ include "quorate.nodeChecksum" . | quote }}
-  {{- if not (include "quorate.hasEarlierImages" .) }}
-  guardedSince: {{ $installed.state.guardedSince | default .Release.Revision | quote }}
-  {{- end }}

@@ -245,7 +245,7 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
-            // The link has closed, or the peer runs release 0.2.0 and receives whole messages.
+            // The link has closed.
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class PayloadLink(Func<ReadOnlyMemory<byte>, bool> send, Action<
 
     public Action<ReadOnlyMemory<byte>> Deliver => deliver;
 
-    /// <summary>Queues a payload on the payload stream. Null until that is open, and for a peer of release 0.2.0, which receives whole messages.</summary>
+    /// <summary>Queues a payload on the payload stream. Until that is open, it is null, and messages are sent whole.</summary>
     public Func<ReadOnlyMemory<byte>, bool>? SendPayload { get; set; }
 
     /// <summary>The payloads of the outlines that were sent to the peer. It can request only these.</summary>

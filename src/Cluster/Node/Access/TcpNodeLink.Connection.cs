@@ -67,12 +67,7 @@ public sealed partial class TcpNodeLink
             {
                 var stream = _tls.Over(socket);
                 var accepted = Handshake.Dial(stream, ConnectionPurpose.Client, _options.Client, Id, _options.Secret);
-                _version = accepted switch
-                {
-                    { TakesFormat: true } => ClientProtocol.Version,
-                    { Observes: true } => ClientProtocol.WithoutFormats,
-                    _ => ClientProtocol.WithoutObservations,
-                };
+                _version = accepted.TakesFormat ? ClientProtocol.Version : ClientProtocol.WithoutFormats;
                 return stream;
             });
             socket.SendTimeout = socket.ReceiveTimeout = (int)ClientProtocol.SilenceLimit.TotalMilliseconds;

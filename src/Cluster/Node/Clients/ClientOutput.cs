@@ -183,12 +183,7 @@ internal sealed class ClientOutput
                 status = status with { Formats = null };
             }
 
-            if (Version <= ClientProtocol.WithoutObservations)
-            {
-                status = status with { Observations = null };
-            }
-
-            ClientReplyCodec.Write(writer, new ClientReply.Report(Version > ClientProtocol.WithoutDiskSize ? status : status with { Disk = status.Disk with { TotalBytes = 0 }, CertificateEndsAt = null }));
+            ClientReplyCodec.Write(writer, new ClientReply.Report(status));
         }
     }
 

@@ -37,16 +37,7 @@ internal static class ClientProtocol
     /// </summary>
     public const byte WithoutFormats = 4;
 
-    /// <summary>The version of 0.8.0. A client uses it unless the node's handshake announces observations.</summary>
-    public const byte WithoutObservations = 3;
-
-    /// <summary>Nodes are upgraded before gateways, and so still speak this version, whose reports end before the size of the disk.</summary>
-    public const byte WithoutDiskSize = 2;
-
-    /// <summary>
-    /// A client whose name begins with this takes part in roll calls. Earlier nodes ignore the name, and earlier
-    /// clients receive no frame that they cannot read.
-    /// </summary>
+    /// <summary>A client whose name begins with this takes part in roll calls.</summary>
     public const string RollCallPrefix = "gateway.roll-call.";
 
     /// <summary>Longest frame from a client. Less than what nodes send each other, so that every command can be replicated.</summary>

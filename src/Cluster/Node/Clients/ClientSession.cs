@@ -157,7 +157,7 @@ internal sealed class ClientSession : IProposalSender
 
     private void Greet(ClientRequest request)
     {
-        if (request is not ClientRequest.Hello { Version: >= ClientProtocol.WithoutDiskSize and <= ClientProtocol.Version } greeting)
+        if (request is not ClientRequest.Hello { Version: >= ClientProtocol.WithoutFormats and <= ClientProtocol.Version } greeting)
         {
             throw new FormatException(request is ClientRequest.Hello hello
                 ? $"the client uses version {hello.Version} of the client protocol, and this node uses {ClientProtocol.Version}"

@@ -38,7 +38,9 @@ internal static class NodeObservationsCodec
             writer.Bool(contact.IsConnected);
             writer.Bool(contact.HasReceived);
             writer.VarInt(contact.Silence.Ticks);
-            writer.Bool(contact.SendsProbes);
+
+            // A gateway of 0.9.0 reads here whether the peer sends probes. Every peer does.
+            writer.Bool(contact.HasReceived);
             writer.VarInt(contact.PartialBytes);
             writer.OptionalInt64(contact.RoundTrip?.Ticks);
             writer.OptionalInt64(contact.SinceEcho?.Ticks);
@@ -63,15 +65,21 @@ internal static class NodeObservationsCodec
         SnapshotOffset: ClientStatusCodec.AtMost(ref reader, long.MaxValue / 2),
         SnapshotBytes: reader.OptionalInt64());
 
-    private static PeerContact ReadContact(ref ByteReader reader) => new(
-        Peer: EntryCodec.ReadNode(ref reader),
-        IsConnected: reader.Bool(),
-        HasReceived: reader.Bool(),
-        Silence: DurationOf(reader.VarInt()),
-        SendsProbes: reader.Bool(),
-        PartialBytes: (int)ClientStatusCodec.AtMost(ref reader, int.MaxValue),
-        RoundTrip: ReadOptionalDuration(ref reader),
-        SinceEcho: ReadOptionalDuration(ref reader));
+    private static PeerContact ReadContact(ref ByteReader reader)
+    {
+        var peer = EntryCodec.ReadNode(ref reader);
+        var isConnected = reader.Bool();
+        var hasReceived = reader.Bool();
+        var silence = DurationOf(reader.VarInt());
+
+        // Only a gateway of 0.9.0 uses this flag.
+        reader.Bool();
+        return new(
+            peer, isConnected, hasReceived, silence,
+            PartialBytes: (int)ClientStatusCodec.AtMost(ref reader, int.MaxValue),
+            RoundTrip: ReadOptionalDuration(ref reader),
+            SinceEcho: ReadOptionalDuration(ref reader));
+    }
 
     private static TimeSpan? ReadOptionalDuration(ref ByteReader reader) =>
         reader.OptionalInt64() is { } ticks ? DurationOf(ticks) : null;

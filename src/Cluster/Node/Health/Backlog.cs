@@ -3,7 +3,7 @@ using Quorate.Node.Hosting;
 namespace Quorate.Node.Health;
 
 /// <summary>One measurement of what a late node lacks.</summary>
-/// <param name="LeaderBytes">What the leader has appended since its start; null for a node of 0.8.0.</param>
+/// <param name="LeaderBytes">What the leader has appended since its start; null if it reports no observations.</param>
 /// <param name="OwnBytes">The same for the late node.</param>
 internal readonly record struct Backlog(TimeSpan At, long Entries, Term Term, long? LeaderBytes, long? OwnBytes)
 {

@@ -45,10 +45,7 @@ internal sealed record CatchUp
     public CatchUp Next(ReplicationLag lag, Backlog backlog, int partialBytes)
     {
         var movement = (lag.Position ?? 0, lag.Snapshot?.ReceivedBytes, partialBytes);
-
-        // A leader of 0.8.0 does not report how far a snapshot has come.
-        var hasMoved = movement != Movement || lag.Snapshot is { TotalBytes: null };
-        var next = this with { Movement = movement, MovedAt = hasMoved ? backlog.At : MovedAt };
+        var next = this with { Movement = movement, MovedAt = movement == Movement ? MovedAt : backlog.At };
         if (lag.Snapshot is not null)
         {
             return next.DuringSnapshot(lag, backlog);

@@ -131,17 +131,10 @@ internal sealed class ClusterEvidence
                 return null;
             }
 
-            if (!contact.IsConnected || contact.SendsProbes)
-            {
-                return contact.IsConnected && contact.Silence < SilenceLimit;
-            }
-
-            if (contact.Silence < SilenceLimit)
-            {
-                return true;
-            }
+            return contact.IsConnected && contact.Silence < SilenceLimit;
         }
-        else if (Contact(to, from) is { IsConnected: true } reverse && reverse.SinceEcho < SilenceLimit)
+
+        if (Contact(to, from) is { IsConnected: true } reverse && reverse.SinceEcho < SilenceLimit)
         {
             // The receiver has confirmed the sender's probes.
             return true;
@@ -150,7 +143,7 @@ internal sealed class ClusterEvidence
         return CarriesRaft(from, to);
     }
 
-    /// <summary>Without probes, only the leader and its followers know of their contact.</summary>
+    /// <summary>Without a report of the probes, only the leader and its followers know of their contact.</summary>
     private bool? CarriesRaft(NodeId from, NodeId to)
     {
         var receiver = StatusOf(to);
@@ -191,7 +184,7 @@ internal sealed class ClusterEvidence
 
         var contacts = _reports.Where(peer => peer.Age < MaxReportAge)
             .Select(peer => peer.Status?.Observations?.ContactWith(report.Id))
-            .Where(contact => contact is { SendsProbes: true })
+            .Where(contact => contact is { HasReceived: true })
             .ToList();
         return contacts.Count > 0 && contacts.TrueForAll(contact => contact?.Silence >= SilenceLimit);
     }

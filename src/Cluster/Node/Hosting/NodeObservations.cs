@@ -2,7 +2,7 @@ using Quorate.Node.Transport;
 
 namespace Quorate.Node.Hosting;
 
-/// <summary>What a node observes of its peers. Nodes of 0.8.0 and earlier do not report it.</summary>
+/// <summary>What a node observes of its peers.</summary>
 /// <param name="ElectionTimeout">The shortest. A vote and the first heartbeat must each return within this time.</param>
 /// <param name="SavedIndex">The last entry that is durable on this node.</param>
 /// <param name="Backlogs">On a leader, the members that lack entries.</param>

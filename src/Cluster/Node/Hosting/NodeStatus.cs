@@ -39,14 +39,14 @@ public sealed record NodeStatus(
     ClusterId Cluster = default)
 {
     /// <summary>
-    /// The <see cref="Failure"/> that a node reports last when it was asked to stop. Earlier releases treat it as down.
+    /// The <see cref="Failure"/> that a node reports last when it was asked to stop.
     /// </summary>
     internal const string ShuttingDown = "The node is shutting down.";
 
     /// <summary>When the certificate ends that it shows now; null without TLS, and within its own process.</summary>
     public DateTimeOffset? CertificateEndsAt { get; init; }
 
-    /// <summary>Null for a node of 0.8.0 or earlier, and for a log backend.</summary>
+    /// <summary>Null for a log backend.</summary>
     internal NodeObservations? Observations { get; init; }
 
     /// <summary>Null for a node of 0.9.0 or earlier, and for a log backend.</summary>

@@ -4,12 +4,11 @@ namespace Quorate.Node.Transport;
 /// <param name="IsConnected">Whether the connection on which the peer sends is open.</param>
 /// <param name="HasReceived">Whether anything has arrived from the peer since the node started.</param>
 /// <param name="Silence">The time since the last byte arrived or, without one, since the node learned of the peer.</param>
-/// <param name="SendsProbes">False for a peer of 0.8.0 or earlier, whose silence proves nothing.</param>
 /// <param name="PartialBytes">The bytes that have arrived of an incomplete frame.</param>
 /// <param name="RoundTrip">The shortest of the last round trips of probes; null until they have been measured.</param>
 /// <param name="SinceEcho">The time since the peer last confirmed a probe of this node; null if it has not.</param>
 internal readonly record struct PeerContact(
-    NodeId Peer, bool IsConnected, bool HasReceived, TimeSpan Silence, bool SendsProbes, int PartialBytes,
+    NodeId Peer, bool IsConnected, bool HasReceived, TimeSpan Silence, int PartialBytes,
     TimeSpan? RoundTrip, TimeSpan? SinceEcho);
 
 /// <summary>
@@ -122,7 +121,6 @@ internal sealed class ContactMeter(NodeId peer, TimeSpan createdAt)
                 _isConnected,
                 HasReceived: _receivedAt is not null,
                 Silence: Elapsed(_receivedAt ?? _createdAt, now),
-                SendsProbes: _probes > 0,
                 _partialBytes,
                 RoundTrip: _roundTrips.Count == KeptRoundTrips ? _roundTrips.Min() : null,
                 SinceEcho: _lastEcho is { } echo ? Elapsed(echo.ReceivedAt, now) : null);

@@ -71,7 +71,7 @@ internal static class Handshake
     private const int NonceBytes = 16;
     private const byte Welcome = 0;
 
-    /// <summary>A bit of the features. Releases up to 0.8.0 send no features, and ignore those that they receive.</summary>
+    /// <summary>A bit of the features, since 0.9.0. A node without it is too old to work with this one.</summary>
     private const byte ObservesPeers = 1;
 
     /// <summary>A bit of the features, since 0.10.0.</summary>
@@ -98,9 +98,8 @@ internal static class Handshake
     }
 
     /// <param name="Others">Where other nodes listen, as far as the other side is connected with them.</param>
-    /// <param name="Observes">Whether the other side reads probes, and reports its observations to clients.</param>
     /// <param name="TakesFormat">Whether the other side reads a client's log format in its hello.</param>
-    internal sealed record Acceptance(IReadOnlyList<PeerAddress> Others, bool Observes, bool TakesFormat);
+    internal sealed record Acceptance(IReadOnlyList<PeerAddress> Others, bool TakesFormat);
 
     /// <summary>The part of a client.</summary>
     /// <exception cref="HandshakeException">The other side refused, or could not prove that it knows the secret.</exception>
@@ -162,8 +161,13 @@ internal static class Handshake
 
         ThrowUnlessWelcome(answer, to, addresses);
         var features = verdict.Remaining > 0 ? verdict.Byte() : 0;
-        return new Acceptance(
-            addresses, Observes: (features & ObservesPeers) != 0, TakesFormat: (features & KnowsFormats) != 0);
+        if ((features & ObservesPeers) == 0)
+        {
+            throw new HandshakeException(
+                $"{to} runs a version before 0.9.0. Upgrade it to 0.9.0 first, or upgrade all nodes at the same time");
+        }
+
+        return new Acceptance(addresses, TakesFormat: (features & KnowsFormats) != 0);
     }
 
     /// <summary>The part of the one who listens.</summary>
@@ -286,7 +290,6 @@ internal static class Handshake
         return introduction;
     }
 
-    /// <param name="others">Releases up to 0.8.0 send no addresses with a refusal, and ignore those that they receive.</param>
     private static HandshakeException Refuse(
         Stream stream, HandshakeRefusal why, string reason,
         ReadOnlySpan<byte> proof = default, IReadOnlyList<PeerAddress>? others = null)

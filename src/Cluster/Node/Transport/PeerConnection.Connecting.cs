@@ -68,7 +68,6 @@ internal sealed partial class PeerConnection
 
             _news.Up();
             TransportLog.Connected(_logger, _options.Node, Peer, ShownAddress);
-            _sendsProbes = accepted.Observes;
             _handlers.Told(accepted.Others);
             return stream;
         }

@@ -33,7 +33,6 @@ internal sealed partial class PeerConnection
     private bool _isolated;
     private bool _closedByUs;
     private bool _isThere;
-    private volatile bool _sendsProbes;
     private long _queuedBytes;
     private long _dropped;
     private long _sentMessages;
@@ -274,7 +273,7 @@ internal sealed partial class PeerConnection
         }
 
         // A probe leaves with Raft's messages, or with the check of an idle connection. It wakes no thread here.
-        var probe = _sendsProbes ? Contact.TakeProbe(BootClock.Now) : null;
+        var probe = Contact.TakeProbe(BootClock.Now);
         if (probe is not null)
         {
             FrameWriter.Write(writer, probe.Value, static (to, due) => due.Write(to));

@@ -65,7 +65,7 @@ internal sealed class ChangeGuard
 
         try
         {
-            await target.Client.WriteIfMatchAsync(Revision, write);
+            await write(Revision is { } revision ? target.Client.IfMatch(revision) : target.Client);
         }
         catch (QuorateException rejected) when (rejected.Code == ErrorCodes.RevisionMismatch)
         {

@@ -25,5 +25,4 @@ public partial class Choices
     public required string TestId { get; set; }
 }
 
-/// <param name="Alias">A second test id, which an earlier release documented for the same view.</param>
-public sealed record Choice(string Id, string Name, string Address, string? Alias = null);
+public sealed record Choice(string Id, string Name, string Address);

@@ -56,7 +56,7 @@ public sealed class MenuPageAttribute(MenuGroup group, int place, string icon, s
     public string? Item { get; init; }
 
     /// <summary>
-    /// The path of a page in another entry of the sidebar. That entry links here, as it did in release 0.3.0.
+    /// The path of a page in another entry of the sidebar. That entry has a related link to this page.
     /// </summary>
     public string? LinkedFrom { get; init; }
 }

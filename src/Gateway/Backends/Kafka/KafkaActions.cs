@@ -29,14 +29,6 @@ internal sealed class KafkaActions(
         var plan = await PlanChangeAsync(
             action, target, request with { Preview = parts?[0] }, checkpoints, history, guard);
 
-        // The id of version 0.4.0 has neither identities nor epochs.
-        var isNewer =
-            action.Name is SystemActions.ConfigureTopic or SystemActions.DeleteRecords or SystemActions.DeleteTopic;
-        if (parts is [_] && !isNewer)
-        {
-            return plan with { IdSuffix = plan.IdSuffix?.Split('~')[0] ?? "" };
-        }
-
         var suffix = plan.IdSuffix;
         foreach (var topic in TopicsOf(action.Name, target, request))
         {

@@ -248,7 +248,6 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
             return null;
         }
 
-        // Release 0.3.0 does not parse the first part of a receipt.
         var head = batch.LogId is null ? Receipts.NewNonce(_owner) : $"{Receipts.NewNonce(_owner)}.{batch.LogId}";
         var receipt = $"{head}~{Positions.Format(batch.From)}~{Positions.Format(batch.Next)}~{batch.Group}";
         var ends = new LogPosition(batch.Next, round.Fetched.Epochs).Only(batch.Next.Keys);

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Streaming;
 /// <summary>Binds the receipt of a batch to the account that consumed it.</summary>
 /// <remarks>
 /// A receipt begins with a nonce: random digits, and a hash of them and the account. The batch's lease covers the whole nonce, so a receipt
-/// with another hash acknowledges nothing. Release 0.3.0 and gateways without authentication issue nonces without a hash.
+/// with another hash acknowledges nothing. Gateways without authentication issue nonces without a hash.
 /// </remarks>
 internal static class Receipts
 {

@@ -17,7 +17,6 @@ internal static class SystemEndpoints
     private const int MaxConnectionBytes = 4096;
     private const string Field = "connectionString";
 
-    /// <summary>Earlier versions reject this name. They would ignore most other names, and connect.</summary>
     private static readonly ParameterDoc ValidateOnly = new(
         "validateOnly", ParameterLocation.Query, "With `dryRun`: checks the connection string without connecting. Default false.")
     { Type = JsonSchemaType.Boolean };

@@ -127,7 +127,7 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
 
     /// <summary>A lost quorum is always notified again, because the stored alert cannot be of the present outage.</summary>
     /// <returns>
-    /// For each alert, its name, which release 0.5.0 also reads, and its name with each grade that was sent.
+    /// For each alert, its name, and its name with each grade that was sent.
     /// </returns>
     private static string[] Notified(Dictionary<string, Shared<AlertRecord>> alerts) =>
     [

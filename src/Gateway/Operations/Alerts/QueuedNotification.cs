@@ -34,7 +34,7 @@ internal sealed record DueAlert(AlertLedger Ledger, AlertView View, string? Told
     public bool IsRepeat => Told == Next && !IsEscalation;
 
     /// <summary>
-    /// Identifies the message among those of its alert. A plain first message has the name that release 0.5.0 claims.
+    /// Identifies the message among those of its alert. It is part of a stored claim.
     /// </summary>
     public string Message => Next switch
     {

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Archive;
 /// </summary>
 internal abstract partial class ArchiveDatabase
 {
-    /// <summary>Releases up to 0.8.0 expire every position whose name does not begin with "fence".</summary>
+    /// <summary>A position expires unless its name begins with "fence".</summary>
     private const string ClockRow = "fence retention";
 
     /// <summary>The start of the oldest window that a tier retains, in Unix seconds.</summary>

@@ -107,7 +107,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         IReadOnlyList<SystemView> Systems,
         Topology? Topology)
     {
-        /// <summary>Apart from the rows, because version 0.8.0 would ignore their permissions.</summary>
+        /// <summary>Stored apart from the other rows.</summary>
         public IReadOnlyList<TRow>? Elections { get; init; }
     }
 }

@@ -191,7 +191,7 @@ internal static class EvaluationEndpoints
         // A caller without any access to systems must not learn which names exist.
         var isHidden = system is not (null or SystemView.Own) && context.Rights().PartsOf(AccessAreas.Systems, AccessLevels.Read).Count == 0;
         return Has(state, system) && !isHidden
-            ? RemoteRegionReader.SafeFor(context.Request, state).Narrow(context.Rights(), system).Within(view)
+            ? state.Narrow(context.Rights(), system).Within(view)
             : throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}'."));
 
         Task<FacetState> ReadRegionAsync(string? region, bool isWatched) => at is { } moment

@@ -10,9 +10,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     /// <summary>Marks a request for which no user is waiting, so that the remote region keeps polling its external systems at the idle interval.</summary>
     public const string IdleHeader = "Quorate-Idle";
 
-    /// <summary>
-    /// Marks the request of a gateway that applies the permissions on elections to the rows that it copies.
-    /// </summary>
+    /// <summary>A gateway of 0.9.0 omits the rows of elections unless a request has this header.</summary>
     private const string ElectionsHeader = "Quorate-Elections";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
@@ -24,17 +22,6 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
 
     /// <summary>The worst rows of a facet that are copied from one region. A response between regions has a size limit.</summary>
     public int MaxRows { get; init; } = 10_000;
-
-    /// <summary>A gateway of 0.8.0 would show the rows of elections to every account that may read the cluster.</summary>
-    public static FacetState SafeFor(HttpRequest request, FacetState state)
-    {
-        if (!request.Headers.ContainsKey(IdleHeader) || request.Headers.ContainsKey(ElectionsHeader))
-        {
-            return state;
-        }
-
-        return state with { Rows = [.. state.Rows.Where(row => !row.IsElection)] };
-    }
 
     public async Task<FacetState> ReadAsync(string region, string facet, bool isWatched)
     {

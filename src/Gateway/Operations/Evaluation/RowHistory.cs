@@ -80,7 +80,7 @@ internal sealed class RowHistory(
 
     private string? IdOf(string region) => regions.Options.AreOff ? null : region;
 
-    /// <summary>Version 0.2.0 archived no rows, and SQLite evicts them first. The smaller history snapshot then supplies what it has.</summary>
+    /// <summary>SQLite evicts the rows first. Without them, the smaller history snapshot supplies what it has.</summary>
     private async Task<ArchivedFacet?> ReadAsync(
         ArchiveDatabase database, SnapshotId snapshot, string region, string facet, CancellationToken cancel)
     {

@@ -5,8 +5,7 @@ namespace Quorate.Gateway.Health;
 
 /// <summary>Stores the overrides of built-in rules, and decides which threshold and delay apply to an object.</summary>
 /// <remarks>
-/// Each override is a record of its own, apart from its rule. Concurrent changes therefore cannot overwrite each other,
-/// and a gateway of an earlier release neither reads nor drops an override when it writes the rule.
+/// Each override is a record of its own, apart from its rule. Concurrent changes therefore cannot overwrite each other.
 /// </remarks>
 internal static class RuleOverrides
 {

@@ -113,7 +113,7 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
         }
     }
 
-    /// <summary>The file has the default JSON names, because version 0.2.0 must read it after a downgrade.</summary>
+    /// <summary>The stored file has the default JSON names.</summary>
     private static LocalCopy<Dictionary<string, StoredChannel>> OpenCache(string file, ILogger logger) => new(
         file,
         [],

@@ -14,7 +14,7 @@ internal static class IncidentSenders
     /// <returns>The same instance if each alert is sent by its owner.</returns>
     public static RegionAlerts Apply(RegionAlerts region, IncidentIndex incidents, string gateway)
     {
-        // Without a quorum, the sender may be down unnoticed. An earlier release always sends its own alerts.
+        // Without a quorum, the sender may be down unnoticed.
         var shared = region.Alerts.Where(alert => region.IsCurrent && alert.Record.FiredAt is not null)
             .OrderBy(alert => alert.Record.FiredAt).ThenBy(alert => alert.Current.Id, StringComparer.Ordinal).ToList();
         if (shared.TrueForAll(alert => alert.Record.Gateway == shared[0].Record.Gateway))

@@ -53,7 +53,7 @@ public sealed record Topology(
     /// <summary>Deprecated: the same as <c>faultInjectionEnabled</c>.</summary>
     public bool LaboratoryEnabled => FaultInjectionEnabled;
 
-    /// <summary>The links about which no node reports, as between two followers of 0.8.0. Absent without any.</summary>
+    /// <summary>The links about which no node reports. Absent without any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LinkEnds>? UnmeasuredLinks { get; init; }
 

@@ -69,7 +69,7 @@ public sealed record JobLink(string? Queue, string Id)
 /// <param name="LastRunAt">When the last job ran; null if none has run, or the library has kept no record of it.</param>
 public sealed record JobSchedule(string Queue, string Id, string? Name, DateTimeOffset? NextRunAt, DateTimeOffset? LastRunAt)
 {
-    /// <summary>One of <see cref="JobLibraries"/>. Null from a gateway before version 0.6.0.</summary>
+    /// <summary>One of <see cref="JobLibraries"/>.</summary>
     public string? Library { get; init; }
 
     /// <summary>The cron expression; null for a fixed interval.</summary>

@@ -44,8 +44,8 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     private IEnumerable<Choice> Views =>
     [
         new(TopologyViews.Nodes, Text["Topology.Nodes"], Addresses.TopologyView(null, NodeId)),
-        new(TopologyViews.Members, Text["Members.Title"], Addresses.TopologyView(TopologyViews.Members, NodeId), "nav-members"),
-        new(TopologyViews.Charts, Text["Charts.Title"], Addresses.TopologyView(TopologyViews.Charts, NodeId), "nav-charts"),
+        new(TopologyViews.Members, Text["Members.Title"], Addresses.TopologyView(TopologyViews.Members, NodeId)),
+        new(TopologyViews.Charts, Text["Charts.Title"], Addresses.TopologyView(TopologyViews.Charts, NodeId)),
     ];
 
     /// <summary>The live data of the open node's region.</summary>

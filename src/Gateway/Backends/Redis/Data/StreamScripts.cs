@@ -113,8 +113,7 @@ internal static class StreamScripts
     /// <summary>ARGV: the group, the lease, the first id, the last id, the count. Returns the id up to which the range is acknowledged, or false.</summary>
     /// <remarks>
     /// The group's last delivered id is the batch's last id, unless the lease ends with another. Only a reset or a later batch
-    /// changes it, and a later batch replaces the lease's consumer. A lease of release 0.3.0 has no id, and can be followed by
-    /// other pending entries.
+    /// changes it, and a later batch replaces the lease's consumer.
     /// </remarks>
     public const string Ack = Functions + """
 
@@ -126,7 +125,7 @@ internal static class StreamScripts
         local hasMoved = at ~= (mark or ARGV[4])
         local own = redis.call('XPENDING', key, name, ARGV[3], ARGV[4], count, consumer)
         if #own == count then
-            if hasMoved and (mark or group.pending == count) then return false end
+            if hasMoved then return false end
             for _, pending in ipairs(own) do redis.call('XACK', key, name, pending[1]) end
             return ARGV[4]
         end

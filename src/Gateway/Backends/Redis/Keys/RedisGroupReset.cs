@@ -95,7 +95,7 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
         var previewed = request.Preview?.Split('.') ?? [""];
         var after = UInt128.Min(IdOf(previewed[^1]) ?? UInt128.MaxValue, UInt128.Max(wanted, state.Start));
 
-        // The id of version 0.4.0 has no mark. Another mark makes the id of the preview outdated.
+        // Another mark makes the id of the preview outdated.
         var mark = previewed is [_, var earlier, _] && state.Continues(earlier) ? earlier : state.Mark;
         var change = new OffsetChange(redis.Time.GetUtcNow(), state.Mark, OffsetOf(state.Delivered), OffsetOf(after))
         {
@@ -107,7 +107,7 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
         return new([new(stream, before, TextOf(after))], RecordAndApplyAsync)
         {
             Seen = new[] { before, undone?.Before[0] },
-            IdSuffix = previewed.Length == 2 ? $".{TextOf(after)}" : $".{mark}.{TextOf(after)}",
+            IdSuffix = $".{mark}.{TextOf(after)}",
             Consequences = [.. await DescribeAsync(server, stream, state, after), .. NotesOf(state, undone, wanted), .. notes],
         };
 

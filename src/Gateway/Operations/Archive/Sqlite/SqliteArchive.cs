@@ -8,7 +8,7 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
 {
     private const long PageBytes = 4096;
 
-    /// <summary>Version 0.1.0 reads this table through EF Core, so its name and columns must stay.</summary>
+    /// <summary>Records that the tables exist. Every stored file has it under this name.</summary>
     private const string Migrations =
         "CREATE TABLE IF NOT EXISTS __EFMigrationsHistory (MigrationId varchar(150) NOT NULL PRIMARY KEY, ProductVersion varchar(32) NOT NULL)";
 

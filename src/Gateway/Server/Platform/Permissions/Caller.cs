@@ -87,10 +87,6 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
     public const string Password = "password";
     public const string Oidc = "oidc";
 
-    /// <summary>With more, the response to a sign-in could exceed the 4 KiB of headers that nginx allows.</summary>
-    private const int MaxGroupsAndRolesBytes = 1200;
-
-    private const int BytesPerRoleClaim = 130;
     private const string SessionClaim = "session";
     private const string GroupsClaim = "groups";
     private const string ProofClaim = "proof";
@@ -137,14 +133,7 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
             }
             : null;
 
-    private IEnumerable<Claim> RoleClaims(IEnumerable<string> roles)
-    {
-        // With groups, only a 0.7.0 gateway reads these claims, during a rolling upgrade.
-        if (Groups is not null)
-        {
-            roles = roles.Take((MaxGroupsAndRolesBytes - Groups.Length) / BytesPerRoleClaim);
-        }
-
-        return roles.Select(role => new Claim(ClaimTypes.Role, role));
-    }
+    /// <summary>The roles of a session with groups are derived for each request, so its cookie omits them.</summary>
+    private IEnumerable<Claim> RoleClaims(IEnumerable<string> roles) =>
+        Groups is null ? roles.Select(role => new Claim(ClaimTypes.Role, role)) : [];
 }

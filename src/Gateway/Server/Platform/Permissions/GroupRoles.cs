@@ -34,14 +34,7 @@ internal sealed class GroupRoles(IConfiguration configuration)
     public List<string> RolesOf(SignedIn session)
     {
         var mapping = Current();
-        if (session.Groups is null)
-        {
-            // A session of 0.7.0 has only roles. It keeps those that some group still has, if any group is mapped.
-            var granted = mapping.ByName.Values.SelectMany(roles => roles).ToHashSet();
-            return [.. session.Roles!.Where(role => granted.Count == 0 || granted.Contains(role))];
-        }
-
-        var hashes = session.Groups.Split(' ');
+        var hashes = session.Groups?.Split(' ') ?? [];
         return [.. hashes.SelectMany(hash => mapping.ByHash[hash]).SelectMany(roles => roles).Distinct()];
     }
 

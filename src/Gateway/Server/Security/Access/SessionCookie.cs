@@ -60,7 +60,7 @@ internal sealed class SessionCookie(ISecureDataFormat<AuthenticationTicket> form
     public AuthenticationTicket? Unprotect(string? protectedText) => Unprotect(protectedText, purpose: null);
 
     /// <summary>
-    /// The id is a hash of the session's first cookie, so a session of 0.7.0 has one too. A renewal stores it.
+    /// The id is a hash of the session's first cookie. A renewal stores it.
     /// </summary>
     public AuthenticationTicket? Unprotect(string? protectedText, string? purpose)
     {

@@ -21,9 +21,6 @@ internal sealed record AuditCursor
     /// <summary>The last entry that was listed from a gateway's files.</summary>
     public AuditMark? Last { get; init; }
 
-    /// <summary>In a cursor of a release up to 0.4.0, which has only the id of that entry.</summary>
-    public long? BeforeId { get; init; }
-
     /// <summary>The time of the last archived row that was read, in Unix milliseconds. Null while the list is in the files.</summary>
     public long? RowAt { get; init; }
 
@@ -55,16 +52,14 @@ internal sealed record AuditCursor
             return cursor is { RowKey: not null } ? cursor : throw Cursor.Invalid();
         }
 
+        // A gateway of 0.9.0 continues a time range in the archive with this form.
         if (text.Split(' ') is [var at, var key])
         {
             return new() { RowAt = Cursor.IdOf(at), RowKey = key };
         }
 
-        return new() { BeforeId = page.AfterNumber };
+        throw Cursor.Invalid();
     }
-
-    /// <summary>The released form of a cursor that continues in the archive.</summary>
-    public static string EncodeBefore(DateTimeOffset time) => Cursor.Of($"{time.ToUnixTimeMilliseconds()} ");
 
     /// <summary>The position after the next entry from the files.</summary>
     public AuditCursor After(AuditEntry entry)

@@ -56,16 +56,8 @@ internal sealed class AuditListing(
             return files with { NextCursor = cursor.Encode() };
         }
 
-        // For compatibility, the first page of a time range has only the files' entries.
         var hasItems = files.Items.Count > 0;
         var hasRange = query is not { From: null, To: null };
-        if (hasItems && hasRange && page.Cursor is null && archive.IsEnabled)
-        {
-            // The released form of the cursor cannot name a gap.
-            var earliest = files.Items.Min(entry => entry.At);
-            return files with { NextCursor = cursor.GapEnd is null ? AuditCursor.EncodeBefore(earliest) : EnterArchive(cursor).Encode() };
-        }
-
         cursor = EnterArchive(cursor);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(hasItems ? deadlines.Of(FillLimit) : Timeout.InfiniteTimeSpan);
@@ -160,7 +152,7 @@ internal sealed class AuditListing(
     {
         if (cursor.Last is not { } last)
         {
-            return ReadFiles(cursor.BeforeId ?? long.MaxValue);
+            return ReadFiles();
         }
 
         // The id finds the entry at the gateway that listed it. Another gateway has to search.
@@ -174,9 +166,9 @@ internal sealed class AuditListing(
     }
 
     private AuditCursor EnterArchive(AuditCursor cursor) =>
-        cursor with { BeforeId = null, RowAt = cursor.Last?.At + OverlapMs ?? long.MaxValue, FilesFrom = recorder?.CompleteFrom() };
+        cursor with { RowAt = cursor.Last?.At + OverlapMs ?? long.MaxValue, FilesFrom = recorder?.CompleteFrom() };
 
-    /// <summary>A cursor of <see cref="AuditCursor.EncodeBefore"/> has only a time. If the files end at that time, they have the rest.</summary>
+    /// <summary>A cursor of 0.9.0 can have only a time. If the files end at that time, they have the rest.</summary>
     private AuditCursor Complete(AuditCursor cursor)
     {
         if (cursor.FilesFrom is not null)
