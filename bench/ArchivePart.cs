@@ -16,7 +16,7 @@ internal static class ArchivePart
 
     /// <summary>
     /// 192 series in 64 charts, in every tier as far back as it is kept or for 30 days, in the tables of releases up to
-    /// 0.7.0.
+    /// 0.7.0. The gateway converts them to blocks.
     /// </summary>
     private const string Month = """
         INSERT INTO series SELECT i, 'local', 'made_' || i / 3, format('made_%s{node="n%s"}', i / 3, i % 3) FROM generate_series(0, 191) i;
@@ -52,12 +52,20 @@ internal static class ArchivePart
 
         Progress.Say("  making a month of history");
         await postgres.QueryAsync(Month);
+        var size = await postgres.QueryAsync("SELECT format('%s points and %s records', (SELECT count(*) FROM points), (SELECT count(*) FROM records))");
 
         // A month that came in a minute is still being written out.
         await postgres.QueryAsync("CHECKPOINT");
         await using var reader = new AllInOne(workspace, "month-", settings);
         await reader.StartAsync(cancel);
         using var http = new HttpClient { BaseAddress = reader.Gateway.Address };
+        using var conversion = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        conversion.CancelAfter(TimeSpan.FromMinutes(15));
+        while (!(await http.GetAsync(Routes.Annotations, conversion.Token)).IsSuccessStatusCode)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), conversion.Token);
+        }
+
         var rows = new List<IReadOnlyList<string>>();
         foreach (var (name, minutes) in new[] { ("5 minutes", 5), ("hour", 60), ("day", 1440), ("week", 10_080), ("30 days", 43_200) })
         {
@@ -65,7 +73,6 @@ internal static class ArchivePart
             rows.Add([name, await TimeAsync(i => $"{Routes.Series}?query=made_{i}&{from}", "lines"), await TimeAsync(_ => $"{Routes.Annotations}?{from}", "items"), await TimeAsync(_ => $"{Routes.Changes}?{from}", "items")]);
         }
 
-        var size = await postgres.QueryAsync("SELECT format('%s points and %s records', (SELECT count(*) FROM points), (SELECT count(*) FROM records))");
         return cost with
         {
             Notes = [.. cost.Notes, $"PostgreSQL runs on the same machine. Below: p95 of {Requests} requests in ms, with {size}; the aim is 200."],

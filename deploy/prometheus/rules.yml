@@ -1,5 +1,6 @@
 # Generated from the gateway's rules by DeployFilesTests. The gateway waits before it counts a problem, so these need no "for".
 # Each alert names its system and object. An alert with the label overflow="true" counts the objects beyond the first 50.
+# Where only the count arrives, as through OTLP, an alert fires without these labels.
 groups:
   - name: quorate
     rules:

@@ -1,3 +1,5 @@
+using Quorate.Dashboard.Upgrades;
+
 namespace Quorate.Dashboard.Model;
 
 /// <summary>The overview's sentences and labels in the user's language.</summary>
@@ -104,15 +106,8 @@ internal static class OverviewWords
             ? null
             : text["Board.Place", problem.Region];
 
-    /// <summary>One of <see cref="StateWords"/>. The overviews that 0.8.0 archived have no word.</summary>
-    public static string WordOf(OverviewRow row) => row switch
-    {
-        { Word: { } word } => word,
-        { State: SystemStates.Alerting or SystemStates.Pending, Problem: { } kind } =>
-            StateWords.Of("RowProblem", kind),
-        { State: SystemStates.Ok, Severity: RowSeverities.Critical } => StateWords.Of("Row", "rejects_writes"),
-        _ => StateWords.Of("SystemState", row.State),
-    };
+    /// <summary>One of <see cref="StateWords"/>.</summary>
+    public static string WordOf(OverviewRow row) => row.Word ?? OldRecords.WordOf(row);
 
     /// <summary>The word for a row's state, with the number of failures that it is about.</summary>
     public static string StateOf(this Text text, OverviewRow row) => row switch

@@ -1,13 +1,11 @@
-using System.Text.RegularExpressions;
+using Quorate.Dashboard.Upgrades;
 
 namespace Quorate.Dashboard.Model;
 
 /// <summary>Words the value of a problem, which can be a lower bound.</summary>
-internal static partial class ProblemValue
+internal static class ProblemValue
 {
-    /// <summary>A release before 0.9.0 recorded this only in the message.</summary>
-    public static bool IsAtLeast(HealthProblem problem) => problem.IsAtLeast
-        ?? (problem.Kind is ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind && Bound().IsMatch(problem.Message));
+    public static bool IsAtLeast(HealthProblem problem) => problem.IsAtLeast ?? OldRecords.IsAtLeast(problem);
 
     public static string Of(HealthProblem problem, Text text)
     {
@@ -25,7 +23,4 @@ internal static partial class ProblemValue
 
         return text["Lag.MoreThan", number];
     }
-
-    [GeneratedRegex(@" (is|was) more than [0-9,]+ [a-z]+ behind '")]
-    private static partial Regex Bound();
 }

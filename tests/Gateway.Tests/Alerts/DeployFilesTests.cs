@@ -28,6 +28,7 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
     public void Rules_AreThoseOfTheGateway() => AssertCommitted("prometheus/rules.yml", """
         # Generated from the gateway's rules by DeployFilesTests. The gateway waits before it counts a problem, so these need no "for".
         # Each alert names its system and object. An alert with the label overflow="true" counts the objects beyond the first 50.
+        # Where only the count arrives, as through OTLP, an alert fires without these labels.
         groups:
           - name: quorate
             rules:

@@ -158,7 +158,12 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
         await _ben.ApproveAsync(approval.Id);
         await AskAsync(() => _anna.ForceReleaseLockAsync("named"));
 
-        QuorateClient Of(string name, string proof) => gateways.At(gateways.Strict, gateways.Strict.Service<ConsoleTickets>().For(new SignedIn(name, proof, ["operator"], Subject: "7")));
+        QuorateClient Of(string name, string proof)
+        {
+            var groups = proof == SignedIn.Oidc ? gateways.Strict.Service<GroupRoles>().Pack(["staff"]) : null;
+            var session = new SignedIn(name, proof, ["operator"], Subject: "7") { Groups = groups };
+            return gateways.At(gateways.Strict, gateways.Strict.Service<ConsoleTickets>().For(session));
+        }
     }
 
     [Fact]

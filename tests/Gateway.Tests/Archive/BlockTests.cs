@@ -102,35 +102,6 @@ public sealed class BlockTests(Databases databases)
         Assert.Equal(5000, (await archive.PointsAsync(60)).Count(point => point.Count == 2));
     }
 
-    [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
-    public async Task LegacyPoints_MergeWithBlocks_AndExpireWithTheirSeriesAndGateway(string kind)
-    {
-        using var archive = new TestArchive(await databases.CreateAsync(kind));
-        var at = archive.Second;
-        var id = RecordRow.HashOf("eu depth");
-        await archive.AppendAsync([new("eu", "depth", [at + 1], [5])]);
-        await archive.RollUpAsync();
-        if (kind == "postgresql")
-        {
-            var end = at + PointRow.Day;
-            await archive.SqlAsync(
-                $"CREATE TABLE points_3600_{end} PARTITION OF points_3600 FOR VALUES FROM ({at}) TO ({end})");
-        }
-
-        await archive.SqlAsync($"INSERT INTO series VALUES ({id}, 'eu', 'depth', 'depth')");
-        await archive.SqlAsync($"INSERT INTO points VALUES (3600, {id}, {at}, 3, 3, 3, 1, 3, {at})");
-
-        await archive.UseAsync(
-            database => database.PruneAsync(archive.Clock.Now.AddDays(364), TestArchive.Ages, 30, default));
-        Assert.Equal([new(3600, id, at, 3, 5, 8, 2, 5, at + 1)], await archive.PointsAsync(3600));
-        await archive.UseAsync(
-            database => database.PruneAsync(archive.Clock.Now.AddDays(400), TestArchive.Ages, 30, default));
-        foreach (var rows in (string[])["series", "points", "blocks", "positions WHERE name = 'a'"])
-        {
-            Assert.Equal(0, await archive.SqlAsync($"SELECT count(*) FROM {rows}"));
-        }
-    }
-
     [Fact]
     public async Task Buffer_OfAnEarlierRelease_IsWrittenWithNewBatches()
     {

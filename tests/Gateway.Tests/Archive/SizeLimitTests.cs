@@ -38,25 +38,6 @@ public sealed class SizeLimitTests : IDisposable
     }
 
     [Fact]
-    public async Task File_ThatLegacyPointsHaveFilled_Recovers()
-    {
-        await _archive.AppendAsync([], [Record(RecordKinds.Overview), Record(RecordKinds.Audit)]);
-        await _archive.SqlAsync($"""
-            INSERT INTO series VALUES (1, 'eu', 'old', 'old');
-            WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000)
-            INSERT INTO points SELECT 60, 1, {_archive.Second} - 60 * i, 0.5, 0.5, 0.5, 1, 0.5, 0 FROM n
-            """);
-        Assert.True(await _archive.SqlAsync("PRAGMA page_count") * 4096 >= MaxBytes);
-
-        await _archive.AppendAsync([new("eu", "depth", [_archive.Second], [1])], [Record(RecordKinds.Rows)]);
-        await _archive.RollUpAsync();
-
-        Assert.Single(await _archive.PointsAsync(1));
-        Assert.Equal(3, await _archive.SqlAsync("SELECT count(*) FROM records"));
-        Assert.InRange(await _archive.SqlAsync("SELECT count(*) FROM points"), 5000, 19_999);
-    }
-
-    [Fact]
     public async Task Snapshots_AreCompressedBeforeAnythingIsEvicted()
     {
         var row = Record(RecordKinds.Overview);

@@ -15,12 +15,14 @@ internal sealed class TestArchive : IDisposable
     public static readonly TimeSpan Ages = TimeSpan.FromDays(36_500);
 
     private readonly TempDirectory _directory = new();
+    private readonly long _maxBytes;
     private long _number;
 
     /// <param name="connection">Empty for SQLite.</param>
     public TestArchive(string connection = "", long maxBytes = 1 << 30)
     {
         Options = new(true, _directory.Path, connection.Length == 0 ? null : () => connection, 0, default, 30, false);
+        _maxBytes = maxBytes;
         Store = new(Options with { MaxBytes = maxBytes }, Clock);
     }
 
@@ -30,7 +32,7 @@ internal sealed class TestArchive : IDisposable
 
     public ArchiveOptions Options { get; }
 
-    public ArchiveStore Store { get; }
+    public ArchiveStore Store { get; private set; }
 
     /// <returns>The first value of the result, or 0.</returns>
     public static async Task<long> SqlAsync(ArchiveOptions options, string sql)
@@ -42,6 +44,13 @@ internal sealed class TestArchive : IDisposable
         await using var command = connection.CreateCommand();
         command.CommandText = sql;
         return await command.ExecuteScalarAsync() as long? ?? 0;
+    }
+
+    /// <summary>The next use migrates the archive, as the start of a gateway does.</summary>
+    public void Reopen()
+    {
+        Store.Dispose();
+        Store = new(Options with { MaxBytes = _maxBytes }, Clock);
     }
 
     public Task<long> SqlAsync(string sql) => SqlAsync(Options, sql);

@@ -36,7 +36,7 @@ public sealed class GuardedFixture : IAsyncLifetime
     {
         Plain = await ClusterFixture.StartAsync(Time.Register, $"--Auth:Mode={Mode}");
         Strict = await ClusterFixture.JoinAsync(
-            Plain, Time.Register, $"--Auth:Mode={Mode}",
+            Plain, Time.Register, $"--Auth:Mode={Mode}", "--Auth:Groups:staff=operator",
             $"--Approvals:Operations={(Mode == "None" ? "" : "forceReleaseLock,purgeQueue,removeMember,resolveConflicts")}");
         _clients.Add(new HttpClient(new Alternation(this)) { BaseAddress = Plain.Address });
         Admin = new QuorateClient(_clients[^1], Plain.Token);

@@ -3,6 +3,7 @@ using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
@@ -131,7 +132,7 @@ public sealed class NextMessageTests
         var words = facts.Split(' ');
         var delivery = new DeliveryState(Enum.Parse<ChannelRole>(role), told)
         {
-            Sent = sent?.Split(' '),
+            Sent = sent?.Split(' ') ?? OldAlerts.GradesOf(told),
             IsAccepted = !words.Contains("excluded"),
             IsAcknowledged = words.Contains("acknowledged"),
             HasMoved = words.Contains("moved"),

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.Adapters;
 
@@ -26,8 +27,7 @@ internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<i
     public long? EntriesRead { get; init; }
 
     /// <summary>
-    /// In a stored record, which is the last change or undo: the changes that can be undone, newest first. Version 0.4.0 stored
-    /// only one change.
+    /// In a stored record, which is the last change or undo: the changes that can be undone, newest first.
     /// </summary>
     public List<OffsetChange>? Undoable { get; init; }
 
@@ -140,7 +140,7 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
         await RemoveAsync(group, topic, undone, undo);
     }
 
-    private static string HashOf(params string[] parts) =>
+    public static string HashOf(params string[] parts) =>
         Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(parts)), 0, 16);
 
     private static List<OffsetChange> Bounded(IEnumerable<OffsetChange> changes)
@@ -159,20 +159,13 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
 
     private string NameOf(string group, string topic) => HashOf(system.Name, group, topic);
 
-    /// <summary>Version 0.4.0 included the address, so an edit of the connection string lost the record.</summary>
-    private string FormerNameOf(string group, string topic) => HashOf($"{system.Name} {system.Address}", group, topic);
-
     private OffsetChange? Find(string group, string topic)
     {
         var name = NameOf(group, topic);
         OffsetChange?[] known = [unsaved.GetValueOrDefault(name), Records.Find(cluster, name)?.Value];
         var last = known.MaxBy(change => change?.At);
-        if (Records.Find(cluster, FormerNameOf(group, topic))?.Value is { } former && !(last?.At >= former.At))
-        {
-            return former with { Undoable = [former, .. last?.Undoable ?? []] };
-        }
-
-        return last;
+        var old = Records.Find(cluster, OldOffsetChanges.NameOf(system, group, topic))?.Value;
+        return OldOffsetChanges.Merge(old, last);
     }
 
     private Task RemoveAsync(string group, string topic, OffsetChange removed, OffsetChange last)
@@ -193,7 +186,7 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
 
             // The revisions are read first, so that a concurrent change fails the writes below.
             var stored = Records.Find(cluster, name);
-            var former = Records.Find(cluster, FormerNameOf(group, topic));
+            var former = Records.Find(cluster, OldOffsetChanges.NameOf(system, group, topic));
             var earlier = Find(group, topic);
 
             // The record keeps the offset that was last set in each partition, which distinguishes it from a consumer's commit.
@@ -219,7 +212,8 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
             unsaved.TryRemove(name, out _);
             if (former is not null)
             {
-                await Records.TryPutAsync(cluster, FormerNameOf(group, topic), null, former.Revision, CancellationToken.None);
+                var oldName = OldOffsetChanges.NameOf(system, group, topic);
+                await Records.TryPutAsync(cluster, oldName, null, former.Revision, CancellationToken.None);
             }
 
             return;

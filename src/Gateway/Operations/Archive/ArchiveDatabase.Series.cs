@@ -1,28 +1,26 @@
 namespace Quorate.Gateway.Archive;
 
-/// <summary>
-/// Reads series from blocks, from pending batches, and from the legacy tables of releases up to 0.7.0.
-/// </summary>
+/// <summary>Reads series from blocks and from pending batches.</summary>
 internal abstract partial class ArchiveDatabase
 {
+    /// <summary>The row of <c>positions</c> for <see cref="ZerosRecordedSinceAsync"/>.</summary>
+    public const string ZerosRow = "fence zeros since";
+
+    /// <summary>Before this Unix second, a series that stayed at zero has no points.</summary>
+    public Task<long> ZerosRecordedSinceAsync(CancellationToken cancel) => PositionAsync(ZerosRow, cancel);
+
     /// <summary>
     /// The series that have samples between two Unix seconds, rounded outwards to hours, each with its highest value.
     /// The result can include some that the selector does not match.
     /// </summary>
-    public async Task<List<SeriesPeak>> SeriesAsync(
+    public Task<List<SeriesPeak>> SeriesAsync(
         SeriesSelector selector, string region, long from, long to, CancellationToken cancel)
     {
         var hour = PointRow.Tiers[^1].Step;
         var start = from / hour * hour;
         var end = (to / hour * hour) + hour;
-        var legacy = await LegacySeriesAsync(selector.Name, region, from, to, cancel);
-        var both = legacy.Concat(await PeaksAsync(hour, selector, region, start, end, cancel));
-        return [.. both.OrderByDescending(series => series.Peak).DistinctBy(series => series.Text)];
+        return PeaksAsync(hour, selector, region, start, end, cancel);
     }
-
-    /// <summary>The series that releases up to 0.7.0 recorded in a period, rounded outwards to hours.</summary>
-    public abstract Task<List<SeriesPeak>> LegacySeriesAsync(
-        string name, string region, long from, long to, CancellationToken cancel);
 
     /// <summary>All series of a metric.</summary>
     public Task<List<SeriesPeak>> SeriesAsync(
@@ -70,7 +68,7 @@ internal abstract partial class ArchiveDatabase
         int step, string name, string region, List<SeriesPeak> series, long from, long to, CancellationToken cancel)
     {
         var ids = series.ToDictionary(each => each.Text[name.Length..], each => each.Id);
-        var points = await LegacyPointsAsync(step, [.. ids.Values], from, to, cancel);
+        List<PointRow> points = [];
         var blocks = await BlocksAsync(step, BlockRow.MetricOf(region, name), from, to, cancel);
         foreach (var (labels, bytes) in PointsIn(blocks, ids.ContainsKey, cancel))
         {
@@ -93,9 +91,6 @@ internal abstract partial class ArchiveDatabase
     /// </summary>
     protected abstract Task<List<BlockRow>> BlocksAsync(
         int step, long metric, long from, long to, CancellationToken cancel);
-
-    protected abstract Task<List<PointRow>> LegacyPointsAsync(
-        int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel);
 
     /// <summary>Searches the stored text of the labels, because parsing each would cost more than decoding.</summary>
     private static Predicate<string> PrefilterOf(SeriesSelector selector)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Quorate.Gateway.Records;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.Archive;
 
@@ -17,6 +18,7 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
     private readonly SemaphoreSlim _migrating = new(1);
     private readonly SemaphoreSlim _readers = new(4);
     private volatile bool _isMigrated;
+    private volatile bool _isConverting;
 
     /// <summary>Raised whenever a read or a rollup has skipped a row.</summary>
     public event Action<CorruptRow>? FoundCorrupt;
@@ -42,8 +44,7 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         {
             _isMigrated = false;
             var cause = error.GetBaseException().Message + SqliteArchive.AdviceFor(error);
-            throw new ArchiveException(
-                deadline.IsCancellationRequested ? $"The database did not respond within {limit.TotalSeconds:0} s." : cause, error);
+            throw new ArchiveException(deadline.IsCancellationRequested ? WhyLate(limit) : cause, error);
         }
     }
 
@@ -133,6 +134,10 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         }
     }
 
+    private string WhyLate(TimeSpan limit) => _isConverting
+        ? "The archive is converting the metrics that a release before 0.8.0 recorded. That can take some minutes."
+        : $"The database did not respond within {limit.TotalSeconds:0} s.";
+
     private ArchiveDatabase Open()
     {
         var clock = time ?? TimeProvider.System;
@@ -182,6 +187,8 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
             if (!_isMigrated)
             {
                 await database.MigrateAsync(cancel);
+                await PointConversion.RunAsync(options, database.Corrupt, () => _isConverting = true, cancel);
+                _isConverting = false;
                 _isMigrated = true;
             }
         }

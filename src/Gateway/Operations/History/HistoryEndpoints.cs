@@ -9,6 +9,7 @@ using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.History;
 

@@ -29,7 +29,7 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
     /// <summary>The newest samples are still on their way to the archive.</summary>
     private const int InFlightSeconds = 15;
 
-    /// <summary>Releases up to 0.7.0 recorded a series for this time after it had reached zero.</summary>
+    /// <summary>A series keeps its line for this time after it has reached zero.</summary>
     private const int RecentSeconds = 120;
 
     /// <summary>Selects the lines in place of the highest peaks. Null for a chart.</summary>
@@ -86,19 +86,19 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var retained = ArchiveDatabase.PointsSince(PointRow.Tiers[^1].Step, now.ToUnixTimeMilliseconds());
         var from = Math.Max(From.ToUnixTimeSeconds() / step * step, retained);
         var to = To.ToUnixTimeSeconds();
-        var hearts = await MeasuredAsync(database, new(Heartbeat, []), region, tier, from, to, cancel);
+        var hearts = await database.PeaksAsync(tier, new(Heartbeat, []), region, from, to, cancel);
         var beats = (await database.PointsAsync(tier, Heartbeat, region, hearts, from, to, cancel))
             .ConvertAll(row => row.At);
 
         // Only series that were measured then: those of gateways and queues that are long gone must not take the places.
-        var known = await MeasuredAsync(database, Selector, region, tier, from, to, cancel);
+        var known = await database.PeaksAsync(tier, Selector, region, from, to, cancel);
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
         var idle = found.Where(each => SeriesAbsence.IsIdle(each.Series, each.Peak))
             .Select(each => each.Id).ToHashSet();
         if (idle.Count > 0)
         {
-            // As in earlier releases, a series of zeros has a line only if it has just reached zero.
+            // A series of zeros has a line only if it has just reached zero.
             var hourly = await database.SeriesAsync(Selector, region, from, to, cancel);
             idle.ExceptWith(hourly.Where(row => row.Peak != 0).Select(row => row.Id));
             idle.ExceptWith(await RecentlyActiveAsync(database, region, tier, from, cancel));
@@ -110,9 +110,6 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var shown = known.FindAll(row => ids.Contains(row.Id));
         var points = (await database.PointsAsync(tier, name, region, shown, from, to, cancel))
             .ToLookup(row => row.Series);
-
-        // Releases up to 0.7.0 recorded the presence of a series only by the hour.
-        found.RemoveAll(each => ids.Contains(each.Id) && !points.Contains(each.Id));
         var lines = found.Where(each => ids.Contains(each.Id))
             .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
 
@@ -131,31 +128,14 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         }
 
         var view = new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = CorruptWindow.Merge(gaps) };
-        if (points.Count > 0 || !await HasOnlyBlocksAsync())
+        if (points.Count > 0 || beats.Count == 0 || beats.Min() < await database.ZerosRecordedSinceAsync(cancel))
         {
             return view;
         }
 
-        var zeros = (await PeaksAsync(Selector, to)).Select(each => SeriesSelector.Parse(each.Text)!);
+        var zeros = known.Select(each => SeriesSelector.Parse(each.Text)!);
         var isIdle = zeros.Any(series => Selector.Matches(series) && rights.Sees(series));
         return view with { Absence = isIdle ? SeriesAbsences.Idle : SeriesAbsences.NotYetRecorded };
-
-        Task<List<SeriesPeak>> PeaksAsync(SeriesSelector selector, long end) =>
-            database.PeaksAsync(tier, selector, region, from, end, cancel);
-
-        // Releases up to 0.7.0 wrote no blocks, and did not record idle series.
-        async Task<bool> HasOnlyBlocksAsync() =>
-            beats.Count > 0 && await PeaksAsync(new(Heartbeat, []), beats.Min() + 1) is [_, ..];
-    }
-
-    /// <summary>The series that have points in one tier, each with its highest value in the range.</summary>
-    private static async Task<List<SeriesPeak>> MeasuredAsync(
-        ArchiveDatabase database, SeriesSelector selector, string region, int tier, long from, long to,
-        CancellationToken cancel)
-    {
-        var legacy = await database.LegacySeriesAsync(selector.Name, region, from, to, cancel);
-        var both = legacy.Concat(await database.PeaksAsync(tier, selector, region, from, to, cancel));
-        return [.. both.OrderByDescending(series => series.Peak).DistinctBy(series => series.Text)];
     }
 
     /// <summary>The ids of the series that were above zero shortly before the hour in which the range begins.</summary>

@@ -5,6 +5,7 @@ using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.Incidents;
 

@@ -1,6 +1,7 @@
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.Rounds;
 
@@ -29,7 +30,7 @@ internal sealed class ChannelDeliveries(
     {
         var state = new DeliveryState(_role, ToldOf(alert))
         {
-            Sent = alert.Alert.Record.Sent?.GetValueOrDefault(_name),
+            Sent = alert.Alert.Record.Sent?.GetValueOrDefault(_name) ?? OldAlerts.GradesOf(ToldOf(alert)),
             IsAccepted = channel.Accepts(alert.View.Problem),
         };
 

@@ -108,9 +108,8 @@ internal sealed record NextMessage(string State, bool IsEscalation = false)
         return delivery.Role == ChannelRole.Pager && lacksAcknowledgement ? Acknowledgement : null;
     }
 
-    /// <summary>A record of release 0.5.0 has no grades. It only says that the alert has become worse.</summary>
     private static bool LacksGrade(HealthProblem problem, DeliveryState delivery) =>
-        delivery.Sent is { } sent ? !AlertGrades.Cover(sent, problem) : delivery.Told == AlertRecord.Raised;
+        delivery.Sent is { } sent && !AlertGrades.Cover(sent, problem);
 
     private static NextMessage? AfterTheEnd(DeliveryState delivery)
     {

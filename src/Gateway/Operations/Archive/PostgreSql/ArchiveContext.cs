@@ -9,21 +9,21 @@ internal sealed class ArchiveContext(string connection) : DbContext
 {
     public DbSet<BlockRow> Blocks => Set<BlockRow>();
 
-    public DbSet<SeriesRow> Series => Set<SeriesRow>();
-
-    public DbSet<PointRow> Points => Set<PointRow>();
-
     public DbSet<RecordRow> Records => Set<RecordRow>();
 
     public DbSet<PositionRow> Positions => Set<PositionRow>();
 
     /// <remarks>The archive leaves no session state, and the reset command would go to an arbitrary server connection behind a transaction pooler.</remarks>
+    public static string WithoutReset(string connection) =>
+        new NpgsqlConnectionStringBuilder(connection) { NoResetOnClose = true }.ToString();
+
     protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder
-        .UseNpgsql(new NpgsqlConnectionStringBuilder(connection) { NoResetOnClose = true }.ToString())
+        .UseNpgsql(WithoutReset(connection))
         .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking);
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
+        // The tables series and points are empty. A gateway of 0.9.0 queries them during a rolling upgrade.
         modelBuilder.Entity<SeriesRow>(series =>
         {
             series.ToTable("series").HasKey(row => row.Id).HasName("series_pkey");

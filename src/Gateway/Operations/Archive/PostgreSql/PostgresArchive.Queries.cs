@@ -39,26 +39,6 @@ internal sealed partial class PostgresArchive
         .Where(row => row.Step == BlockRow.Pending)
             .Select(row => row.At).OrderBy(at => at).Take(limit).ToListAsync(cancel);
 
-    public override Task<List<SeriesPeak>> LegacySeriesAsync(
-        string name, string region, long from, long to, CancellationToken cancel)
-    {
-        var hour = PointRow.Tiers[^1].Step;
-        var hours = _context.Points.Where(point => point.Step == hour && point.At > from - hour && point.At <= to);
-        return _context.Series
-            .Where(series => series.Name == name && series.Region == region)
-            .Select(series => new { series.Id, series.Text, Peak = hours.Where(point => point.Series == series.Id).Max(point => (double?)point.Max) })
-            .Where(series => series.Peak != null)
-            .Select(series => new SeriesPeak(series.Id, series.Text, series.Peak!.Value))
-            .ToListAsync(cancel);
-    }
-
-    protected override Task<List<PointRow>> LegacyPointsAsync(
-        int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel)
-    {
-        var ids = series.ToList();
-        return _context.Points.Where(point => point.Step == step && ids.Contains(point.Series) && point.At >= from && point.At < to).ToListAsync(cancel);
-    }
-
     protected override Task<Dictionary<string, long>> PositionsAsync(CancellationToken cancel) =>
         _context.Positions.ToDictionaryAsync(position => position.Name, position => position.Value, cancel);
 

@@ -8,8 +8,7 @@ using Quorate.Gateway.Records;
 namespace Quorate.Gateway.Archive;
 
 /// <summary>
-/// The archive that gateways share. Records and legacy points are partitioned. A partition's name ends in the second at
-/// which it ends.
+/// The archive that gateways share. Records are partitioned. A partition's name ends in the second at which it ends.
 /// </summary>
 internal sealed partial class PostgresArchive : ArchiveDatabase
 {
@@ -68,18 +67,20 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
             await ExecuteAsync(
                 $"DELETE FROM records WHERE kind = {RecordKinds.Trends} AND at < {before * 1000}", cancel);
         }
-
-        if (await DropPartitionsAsync(TableOf(step), before, cancel))
-        {
-            // A 0.7.0 gateway inserts its series again with each batch. NOT EXISTS could scan all points.
-            await ExecuteAsync(
-                $"DELETE FROM series WHERE (SELECT 1 FROM points_3600 WHERE step = 3600 AND series = id LIMIT 1) IS NULL",
-                cancel);
-        }
     }
 
-    protected override Task DeleteRecordsAsync(long beforeMs, CancellationToken cancel) =>
-        DropPartitionsAsync(TableOf(null), beforeMs / 1000, cancel);
+    protected override async Task DeleteRecordsAsync(long beforeMs, CancellationToken cancel)
+    {
+        var partitions = _context.Database.SqlQuery<string>(
+            $"SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = 'records'::regclass");
+        foreach (var partition in await partitions.ToListAsync(cancel))
+        {
+            if (long.TryParse(partition.Split('_')[^1], CultureInfo.InvariantCulture, out var end) && end <= beforeMs / 1000)
+            {
+                await ExecuteAsync(Sql($"DROP TABLE IF EXISTS {partition}"), cancel);
+            }
+        }
+    }
 
     protected override async Task<IAsyncDisposable> BeginTransactionAsync(CancellationToken cancel) => await _context.Database.BeginTransactionAsync(cancel);
 
@@ -133,25 +134,5 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
             throw new InvalidOperationException(
                 $"{denied.MessageText}. The database user needs CREATE on the schema, and must own the archive's tables or be a member of their owner.");
         }
-    }
-
-    private static string TableOf(int? step) => step is null ? "records" : $"points_{step}";
-
-    /// <returns>Whether a partition of the table had ended by a Unix second.</returns>
-    private async Task<bool> DropPartitionsAsync(string table, long second, CancellationToken cancel)
-    {
-        var hasDropped = false;
-        var partitions = _context.Database.SqlQuery<string>(
-            $"SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = {table}::regclass");
-        foreach (var partition in await partitions.ToListAsync(cancel))
-        {
-            if (long.TryParse(partition.Split('_')[^1], CultureInfo.InvariantCulture, out var end) && end <= second)
-            {
-                await ExecuteAsync(Sql($"DROP TABLE IF EXISTS {partition}"), cancel);
-                hasDropped = true;
-            }
-        }
-
-        return hasDropped;
     }
 }

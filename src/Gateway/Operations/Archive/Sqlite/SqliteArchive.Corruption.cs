@@ -23,7 +23,7 @@ internal sealed partial class SqliteArchive
             + "gateway's data directory to begin an empty archive. The runbook has the steps under archive_behind.";
     }
 
-    private static bool IsCorruptPage(Exception failure) =>
+    public static bool IsCorruptPage(Exception failure) =>
         failure.GetBaseException() is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_CORRUPT };
 
     /// <param name="select">Selects the four columns of the key, and then the given column.</param>

@@ -164,13 +164,7 @@ internal sealed partial class SqliteArchive
     private async Task<bool> EvictPointsAsync(int step, long before, CancellationToken cancel)
     {
         var oldest = await QueryNumberAsync(
-            $"""
-            SELECT coalesce(min(at), {before}) FROM (
-                SELECT min(at) AS at FROM blocks WHERE step = {step}
-                UNION ALL SELECT (SELECT min(at) FROM points WHERE step = {step} AND series = id) FROM series
-                UNION ALL SELECT min(until) FROM readings WHERE {step} = 1)
-            """,
-            cancel);
+            $"SELECT coalesce(min(at), {before}) FROM blocks WHERE step = {step}", cancel);
         var end = BlockRow.StartOf(step, oldest) + BlockRow.WindowOf(step);
         if (end > before)
         {

@@ -47,37 +47,6 @@ internal sealed partial class SqliteArchive
         $"SELECT at FROM blocks WHERE step = {BlockRow.Pending} ORDER BY at LIMIT {limit}",
             row => row.GetInt64(0), cancel);
 
-    public override Task<List<SeriesPeak>> LegacySeriesAsync(
-        string name, string region, long from, long to, CancellationToken cancel)
-    {
-        var hour = PointRow.Tiers[^1].Step;
-        return QueryAsync(
-            $"""
-            SELECT id, text, peak FROM (
-                SELECT s.id, s.text,
-                    (SELECT max(p.max) FROM points p WHERE p.step = {hour} AND p.series = s.id AND p.at > {from - hour} AND p.at <= {to}) AS peak
-                FROM series s WHERE s.name = {name} AND s.region = {region}) AS known
-            WHERE peak IS NOT NULL
-            """,
-            row => new SeriesPeak(row.GetInt64(0), row.GetString(1), row.GetDouble(2)),
-            cancel);
-    }
-
-    protected override async Task<List<PointRow>> LegacyPointsAsync(
-        int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel)
-    {
-        var ids = string.Join(", ", series.Select(id => id.ToString(CultureInfo.InvariantCulture)));
-        var points = await QueryAsync(
-            Sql($$"""SELECT series, at, min, max, sum, count, last, last_at FROM points WHERE step = {0} AND series IN ({{ids}}) AND at >= {1} AND at < {2}""",
-                step, from, to),
-            row => new PointRow(
-                step, row.GetInt64(0), row.GetInt64(1), row.GetDouble(2), row.GetDouble(3), row.GetDouble(4),
-                row.GetInt32(5), row.GetDouble(6), row.GetInt64(7)),
-            cancel);
-        var packed = step == PointRow.Tiers[0].Step ? await ReadingsAsync(ids, from, cancel) : [];
-        return [.. points, .. packed];
-    }
-
     protected override Task<long> PositionAsync(string name, CancellationToken cancel) =>
         QueryNumberAsync($"SELECT value FROM positions WHERE name = {name}", cancel);
 

@@ -12,6 +12,7 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
     private const string Migrations =
         "CREATE TABLE IF NOT EXISTS __EFMigrationsHistory (MigrationId varchar(150) NOT NULL PRIMARY KEY, ProductVersion varchar(32) NOT NULL)";
 
+    /// <summary><c>series</c> and <c>points</c> stay empty. Version 0.9.0 queries them after a downgrade.</summary>
     private const string Tables = """
         CREATE TABLE positions (name TEXT PRIMARY KEY, value INTEGER NOT NULL);
         CREATE TABLE series (id INTEGER PRIMARY KEY, region TEXT NOT NULL, name TEXT NOT NULL, text TEXT NOT NULL);
@@ -61,7 +62,7 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
             await ExecuteAsync(Sql(Tables), cancel);
         }
 
-        await ExecuteAsync(Sql(ReadingsTable + BlocksTable), cancel);
+        await ExecuteAsync(Sql(BlocksTable), cancel);
         await CommitAsync(cancel);
     }
 
@@ -78,19 +79,6 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
 
     protected override Task DeleteRecordsAsync(long beforeMs, CancellationToken cancel) =>
         ExecuteAsync($"DELETE FROM records WHERE at < {beforeMs}", cancel);
-
-    protected override async Task DeletePointsAsync(int step, long before, CancellationToken cancel)
-    {
-        await base.DeletePointsAsync(step, before, cancel);
-        await ExecuteAsync(
-            $"""
-            DELETE FROM points WHERE step = {step} AND series IN (SELECT id FROM series) AND at < {before};
-            DELETE FROM readings WHERE {step} = 1 AND until < {before};
-            DELETE FROM series WHERE {step} = 3600
-                AND NOT EXISTS (SELECT 1 FROM points WHERE step IN (1, 10, 60, 3600) AND series = id);
-            """,
-            cancel);
-    }
 
     protected override async Task<int> InsertAsync(string table, List<object[]> rows, string onConflict, CancellationToken cancel)
     {

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Upgrades;
 using static Quorate.Gateway.Health.Finding;
 
 namespace Quorate.Gateway.Health;
@@ -87,8 +88,7 @@ internal static class DormancyReview
         var since = verdict.Problem.Since;
         if (verdict.HasAlert && stored is null)
         {
-            // Release 0.6.0 did not record what it saw.
-            return activity.WaitingSince > since - HealthRules.Recently;
+            return OldAlerts.BeganWhileWatched(verdict.Problem, activity);
         }
 
         // A new object can have the problem at its first reading.

@@ -1,13 +1,12 @@
 using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.Health;
 
 /// <summary>Decides whether a problem that has been reported contains a fault that has not.</summary>
 internal static class NewsReview
 {
-    /// <summary>
-    /// An alert of release 0.6.0 has no note. A fault that began before this time is not news for it.
-    /// </summary>
+    /// <summary>Without a usable note, a fault that began more than this time ago is not news.</summary>
     private static readonly TimeSpan Unnoted = TimeSpan.FromMinutes(2);
 
     /// <summary>Completes the verdict's note, and renews a firing alert that has news.</summary>
@@ -26,7 +25,7 @@ internal static class NewsReview
             return verdict with { Note = reported };
         }
 
-        var known = stored ?? new(new[] { firing!.Problem.Since, now - Unnoted }.Max());
+        var known = stored ?? OldAlerts.NoteOf(firing!, now - Unnoted);
         if (WrongClock.IsAhead(known.At, now))
         {
             // Nothing would be later than such a note, and so nothing would be news.

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Upgrades;
 using static Quorate.Gateway.Health.Finding;
 
 namespace Quorate.Gateway.Health;
@@ -65,31 +66,13 @@ internal static class CoverageFindings
     {
         if (problem.Unreadable is not { } parts)
         {
-            return ReleasedPersists(problem, system);
+            return OldAlerts.IsStillUnreadable(problem, system, MaxAbsence);
         }
 
         var unread = parts.Rows.Count(id => !IsRead(system.Find(SystemFacets.Queues, id) ?? system.Find(SystemFacets.Lag, id)));
         var awaitsRows = unread > 0 && system.View.ReadAt - problem.Since < MaxAbsence;
         var stillFails = system.Coverage.Failures.Any(failure => failure.Gap.Request == parts.Request);
         return awaitsRows || (stillFails && unread == parts.Rows.Count);
-    }
-
-    /// <summary>Release 0.8.0 recorded the rows only in the message, and the request only in the detail.</summary>
-    private static bool ReleasedPersists(HealthProblem problem, SystemPicture system)
-    {
-        var namesRows = problem.Message.Contains(" ('", StringComparison.Ordinal);
-        var named = system.Rows.SelectMany(rows => rows).Where(row => namesRows && Names(row.Name));
-
-        // A group can have a readable row in another topic.
-        if (named.Any(row => IsRead(row) && (row is not SystemLag group || Names(group.Reads))))
-        {
-            return false;
-        }
-
-        var awaitsRows = namesRows && system.View.ReadAt - problem.Since < MaxAbsence;
-        return awaitsRows || system.Coverage.Failures.Any(each => $"{each.Gap.Request}: {each.Gap.Why}" == problem.Detail);
-
-        bool Names(string name) => problem.Message.Contains($"'{name}'", StringComparison.Ordinal);
     }
 
     private static bool IsRead(SystemRow? row) => row is not null && !CoverageAssessor.IsUnread(row);

@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Gateway.Upgrades;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
@@ -47,7 +48,11 @@ internal sealed class EmbeddedRoster
         try
         {
             PrivateFiles.Claim(directory);
-            MoveApart(directory);
+            foreach (var name in Taken)
+            {
+                SharedNodeDirectory.MoveApart(Path.Combine(directory, name), Path.Combine(directory, Mark + name));
+            }
+
             var file = Path.Combine(directory, FoundersFile);
             if (!File.Exists(file))
             {
@@ -85,28 +90,6 @@ internal sealed class EmbeddedRoster
     // Some file systems take upper and lower case for the same.
     private static bool IsTaken(string name) =>
         name.StartsWith(LeftPrefix, StringComparison.OrdinalIgnoreCase) || Taken.Contains(name, StringComparer.OrdinalIgnoreCase);
-
-    /// <summary>Earlier versions let a node share a directory with what the gateway has under its name. The log goes last: by it the rest is found again.</summary>
-    private static void MoveApart(string directory)
-    {
-        foreach (var name in Taken)
-        {
-            var (shared, own) = (new DataLayout(Path.Combine(directory, name)), new DataLayout(Path.Combine(directory, Mark + name)));
-            if (!Directory.Exists(shared.Log) || !Directory.EnumerateFiles(shared.Log).Any())
-            {
-                continue;
-            }
-
-            DurableFile.CreateDirectory(own.Directory);
-            foreach (var (from, to) in new[] { (shared.Chunks, own.Chunks), (shared.Snapshots, own.Snapshots), (shared.Log, own.Log) })
-            {
-                if (Directory.Exists(from))
-                {
-                    Disk.MoveDirectory(from, to);
-                }
-            }
-        }
-    }
 
     private IEnumerable<string> Names(string prefix) =>
         Directory.EnumerateDirectories(_directory, prefix + "*").Select(path => Path.GetFileName(path)!);
