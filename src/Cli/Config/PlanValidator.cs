@@ -178,7 +178,7 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
     {
         try
         {
-            await plan.DryRunAsync(id, plan.Gateway.Objects[id]);
+            await plan.DryRunAsync(id, plan.Gateway.Objects[id], connects: true);
         }
         catch (QuorateException error) when (error.Problem.Status == 403)
         {
