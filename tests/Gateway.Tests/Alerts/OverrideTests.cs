@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using Quorate.Client;
 using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
 using static Quorate.Contracts.AlertOverrideMatches;
 using static Quorate.Contracts.AlertOverrideStatuses;
 using static Quorate.Contracts.ProblemKinds;

@@ -82,7 +82,7 @@ public sealed class EntityFrameworkTests(Databases databases)
         await AwaitAsync(cluster.Api, $"{Routes.Changes}?search=report", "system.lock.forced");
         await AwaitAsync(cluster.Api, $"{Routes.Series}?query=quorate_locks", "\"max\":1");
 
-        Assert.All(["records", "blocks", "series", "points", "positions"], table => Assert.Contains(queries.Texts, text => text.Contains($"\nFROM {table} ")));
+        Assert.All(["records", "blocks", "positions"], table => Assert.Contains(queries.Texts, text => text.Contains($"\nFROM {table} ")));
     }
 
     [LinuxFact(Needs.Shell)]

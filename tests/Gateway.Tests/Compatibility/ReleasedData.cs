@@ -18,6 +18,7 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
     [
         "expiresAt", "expiresInMs", "waitUntil", "dueAt", "invitedUntil", "movedAt", "lastSeen", "oldestAgeMs", "rates", "recentDepths", "layer",
         "used", "held", "releaseAt", "runbook", "isReplicated", "lastActiveAt", "laboratoryEnabled",
+        "nextCursor",
     ];
 
     private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("quorate-released-");

@@ -1,5 +1,5 @@
-using Quorate.Gateway.History;
 using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Upgrades;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -35,7 +35,7 @@ public sealed class ContactMeterTests
         meter.OnConnected(Ms(200));
         meter.OnBytes(Ms(9000), partialBytes: 700);
 
-        Assert.Equal(new(new("peer"), true, true, Ms(500), false, 700, null, null), meter.Read(Ms(9500)));
+        Assert.Equal(new(new("peer"), true, true, Ms(500), 700, null, null), meter.Read(Ms(9500)));
     }
 
     [Fact]
@@ -47,8 +47,8 @@ public sealed class ContactMeterTests
             AppendedBytes = 1234,
             Contacts =
             [
-                new(new("n2"), true, true, Ms(12), true, 5, Ms(3), Ms(40)),
-                new(new("n3"), false, false, Ms(9000), false, 0, null, null),
+                new(new("n2"), true, true, Ms(12), 5, Ms(3), Ms(40)),
+                new(new("n3"), false, false, Ms(9000), 0, null, null),
             ],
         };
         var writer = new ByteWriter();
