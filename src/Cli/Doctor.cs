@@ -75,13 +75,6 @@ internal sealed class Doctor(Call call)
         }
 
         var settings = await ReadAsync("settings", client.GetSettingsAsync(stop));
-        foreach (var (key, suggestion, place) in settings?.Unknown ?? [])
-        {
-            Note(
-                "settings", holds: false, ProblemSeverities.Warning, $"{key} (from {place ?? "the command line"}) is not a setting, and is ignored.",
-                suggestion is null ? "Remove it." : $"Rename it to {suggestion}, and restart the gateway.");
-        }
-
         if (int.TryParse(settings?.Items.FirstOrDefault(setting => setting.Key == "format")?.Value, out var format))
         {
             Note(

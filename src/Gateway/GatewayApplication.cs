@@ -47,8 +47,6 @@ internal static class GatewayApplication
     public static WebApplication BuildGateway(this WebApplicationBuilder builder)
     {
         var app = builder.Build();
-        DeprecatedSettings.Warn(app.Configuration, app.Logger);
-        UnknownKeys.Warn(app.Configuration, app.Logger);
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         app.UseAccess();

@@ -23,7 +23,15 @@ internal static partial class SetupCommands
         return saved with { Current = saved.Current ?? name };
     }
 
-    private static async Task RunDevAsync(Call call) =>
+    private static async Task RunDevAsync(Call call)
+    {
+        // Every command parses this option, so the gateway would not see the misspelling.
+        if (call.Has(Call.Url))
+        {
+            throw new ExitException(
+                (Exit)GatewayProcess.ConfigurationError, "'--url' is not an option of 'dev'. Did you mean --urls?");
+        }
+
         call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
         {
             ServerProgram.Begin();
@@ -33,6 +41,7 @@ internal static partial class SetupCommands
             app.Lifetime.ApplicationStarted.Register(() => SaveDev(NameOfDev(call), new(app.Urls.First(), TokenFile: tokenFile)));
             return app;
         });
+    }
 
     private static void SaveDev(string name, Context dev)
     {

@@ -76,7 +76,6 @@ internal static class FollowerProcess
         }
 
         var app = builder.Build();
-        UnknownKeys.Warn(app.Configuration, app.Logger);
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         if (!string.IsNullOrEmpty(token))

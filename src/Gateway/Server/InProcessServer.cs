@@ -85,8 +85,7 @@ internal sealed class InProcessServer
         _ = Task.Run(() => new ClusterState().WouldRefuse(new Batch([])));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Configuration.AddInMemoryCollection(OwnSettings(configuration));
-        UnknownKeys.Warn(builder.Configuration, loggers.CreateLogger("Quorate.Gateway.InProcessGateway"));
-        var errors = new List<string>();
+        List<string> errors = [.. UnknownKeys.Errors(configuration, OwnKeys(configuration))];
         builder.Configuration[Deployment.ModeKey] = Deployment.Read(configuration, DeploymentMode.SingleNode, errors).Mode.ToString();
         if (errors.Count > 0)
         {
@@ -119,13 +118,19 @@ internal sealed class InProcessServer
         }
     }
 
-    /// <summary>A copy has one source, so each list is resolved first, while the order of the application's sources is known.</summary>
-    private static IEnumerable<KeyValuePair<string, string?>> OwnSettings(IConfiguration configuration) =>
+    /// <summary>All other sections belong to the application.</summary>
+    private static IEnumerable<string> OwnKeys(IConfiguration configuration) =>
         from section in (string[])["Cluster", "Deployment", "Consensus"]
         from pair in configuration.GetSection(section).AsEnumerable()
-        where pair.Key.Contains(':') && !(ListSetting.IsIndex(ConfigurationPath.GetSectionKey(pair.Key)) && pair.Value is not null
-            && GatewaySettings.Find(ConfigurationPath.GetParentPath(pair.Key)!) is ListSetting)
-        select KeyValuePair.Create(pair.Key, GatewaySettings.TextOf(configuration, pair.Key));
+        where pair.Key.Contains(':')
+        select pair.Key;
+
+    /// <summary>A copy has one source, so each list is resolved first, while the order of the application's sources is known.</summary>
+    private static IEnumerable<KeyValuePair<string, string?>> OwnSettings(IConfiguration configuration) =>
+        from key in OwnKeys(configuration)
+        where !(ListSetting.IsIndex(ConfigurationPath.GetSectionKey(key)) && configuration[key] is not null
+            && GatewaySettings.Find(ConfigurationPath.GetParentPath(key)!) is ListSetting)
+        select KeyValuePair.Create(key, GatewaySettings.TextOf(configuration, key));
 
     private HttpClient Start()
     {

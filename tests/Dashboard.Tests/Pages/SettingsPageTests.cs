@@ -40,21 +40,6 @@ public class SettingsPageTests : ConsoleContext
     }
 
     [Fact]
-    public void Page_UnknownKey_IsShownWithItsSuggestion()
-    {
-        Gateway.Answer("GET", Routes.Settings, new SettingsView("1.2.3", [])
-        {
-            Unknown = [new("Cluster:QuotaByte", "Cluster:QuotaBytes", "Cluster__QuotaByte")],
-        });
-
-        var page = Open<SettingsPage>("/settings");
-
-        Eventually(page, () => Assert.Matches(
-            @"Cluster:QuotaByte is not a known setting and is ignored\.\s+Did you mean Cluster:QuotaBytes\?\s+Cluster__QuotaByte",
-            Find(page, "setting-unknown").TextContent));
-    }
-
-    [Fact]
     public void Page_AllRegions_EachSaysWhatItRunsWith()
     {
         ShowRegions();

@@ -111,6 +111,24 @@ public sealed class SettingValueTests
         Assert.Contains("Alerts:ChannelsFile", Assert.Throws<StartupException>(() =>
             CommandLine.Translate(["--Alerts:Channels:0=a"])).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("--members")]
+    [InlineData("--cluster:log")]
+    [InlineData("--genesis")]
+    public void Translate_AnEmptyCluster_IsRejected(string option) => Assert.StartsWith(
+        $"{option} must not be empty",
+        Assert.Throws<StartupException>(() => CommandLine.Translate([option, ""])).Message);
+
+    [Fact]
+    public void Members_WithOnlySeparators_FoundNoCluster()
+    {
+        var errors = new List<string>();
+
+        ClusterOptions.Read(Json(Document("Cluster:Members", "\" , \"")), errors);
+
+        Assert.Equal(["Cluster:Members must list at least one node."], errors);
+    }
+
     [Fact]
     public void Follow_OutsideTheCommandLine_DoesNotStartAGateway() => Assert.StartsWith(
         "Replication:Follow is set",
@@ -144,6 +162,6 @@ public sealed class SettingValueTests
             builder.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json))))
         .Build();
 
-    private static string[] Errors(IConfiguration configuration) =>
+    internal static string[] Errors(IConfiguration configuration) =>
         Assert.Throws<StartupException>(() => SettingsCheck.Process(configuration)).Message.Split(Environment.NewLine);
 }

@@ -1,7 +1,5 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Configuration;
 using Quorate.Gateway.Settings;
-using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Settings;
@@ -14,7 +12,7 @@ public sealed class SettingsTests
     {
         const string Secret = "only-we-may-know-this";
         await using var cluster = await ClusterFixture.StartAsync(
-            "--Cluster:HeartbeatMs=0.06s", $"--Cluster:Secret={Secret}", $"--Cluster:Secrets={Secret}", "--Gateway:Proxies:0=::1",
+            "--Cluster:HeartbeatMs=0.06s", $"--Cluster:Secret={Secret}", "--Gateway:Proxies:0=::1",
             "--Gateway:Proxies:1=10.0.0.1");
 
         var answer = (await cluster.Api.GetAsync(Routes.Settings)).Ok();
@@ -25,7 +23,6 @@ public sealed class SettingsTests
         Assert.Equal(("1000", SettingSources.Default), Of("Cache:StalenessMs"));
         Assert.Equal(("100000", SettingSources.Cluster), Of("sync.maxEntries"));
         Assert.Equal(("::1,10.0.0.1", SettingSources.CommandLine), Of("Gateway:Proxies"));
-        Assert.Equal("""[{"key":"Cluster:Secrets","suggestion":"Cluster:Secret","place":null}]""", answer["unknown"].GetRawText());
 
         (string? Value, string? Source) Of(string key)
         {
@@ -45,19 +42,5 @@ public sealed class SettingsTests
         var ofCluster = settings.Where(setting => setting.Source == SettingSources.Cluster).ToList();
         Assert.Contains(ofCluster, setting => setting.Key == "format");
         Assert.All(ofCluster, setting => Assert.Null(setting.Value));
-    }
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public async Task Doctor_NamesAnUnknownKey()
-    {
-        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", "--Cluster:QuotaByte=1GiB");
-        string[] arguments = [TestPrograms.Cli, "doctor", "--url", $"{cluster.Address}", "--output", "json"];
-        using var doctor = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
-
-        var output = await doctor.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(2));
-
-        Assert.Contains("Cluster:QuotaByte (from the command line) is not a setting", output, StringComparison.Ordinal);
-        Assert.Contains("Rename it to Cluster:QuotaBytes", output, StringComparison.Ordinal);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Gateway.Hosting;
 using static Quorate.Gateway.Tests.Settings.SettingValueTests;
 
@@ -7,95 +8,131 @@ namespace Quorate.Gateway.Tests.Settings;
 public sealed class UnknownKeyTests
 {
     [Theory]
-    [InlineData("Approvals:Operation", "Approvals:Operations", true)]
-    [InlineData("Approval:Operations", "Approvals:Operations", true)]
-    [InlineData("Aprovals:Operation", "Approvals:Operations", true)]
-    [InlineData("Approvals.Operation", "Approvals:Operations", true)]
-    [InlineData("Approvals_Operations", "Approvals:Operations", true)]
-    [InlineData("Quorate:Approvals:Operations", "Approvals:Operations", true)]
-    [InlineData("Gateway:Approvals:Operations", "Approvals:Operations", true)]
-    [InlineData("Approvals", "Approvals:Operations", true)]
-    [InlineData("Approvals:Approvers", "Approvals:Voters", true)]
-    [InlineData("Authentication:Mode", "Auth:Mode", true)]
-    [InlineData("Auth:Authority", "Auth:Oidc:Authority", true)]
-    [InlineData("Auth:Group:ops", "Auth:Groups:ops", true)]
-    [InlineData("FaultInjection", "FaultInjection:Enabled", true)]
-    [InlineData("FaultInjection:Disabled", "FaultInjection:Enabled", true)]
-    [InlineData("Laboratory:Enable", "FaultInjection:Enabled", true)]
-    [InlineData("Auth:Banana", null, false)]
-    [InlineData("Cluster:QuotaByte", "Cluster:QuotaBytes", false)]
-    [InlineData("Cluster:Nodes", "Cluster:Embedded:Nodes", false)]
-    [InlineData("Cluster:MaxPayloadBytes", "Gateway:MaxPayloadBytes", false)]
-    [InlineData("Cluster:Quorum", "Approvals:Quorum", false)]
-    [InlineData("Region:Self", "Regions:Self", false)]
-    public void UnknownKey_GetsASuggestion_AndStopsTheStartIfItIsAboutSecurity(string key, string? suggestion, bool stops)
+    [InlineData("Cluster:Member", "Did you mean Cluster:Members?")]
+    [InlineData("Clustr:Members", "Did you mean Cluster:Members?")]
+    [InlineData("Aprovals:Operation", "Did you mean Approvals:Operations?")]
+    [InlineData("Quorate:Cluster:Members", "Did you mean Cluster:Members?")]
+    [InlineData("Gateway:Approvals:Operations", "Did you mean Approvals:Operations?")]
+    [InlineData("Auth:Mod", "Did you mean Auth:Mode?")]
+    [InlineData("Auth:Group:ops", "Did you mean Auth:Groups:ops?")]
+    [InlineData("Cluster:Nodes", "Did you mean Cluster:Embedded:Nodes?")]
+    [InlineData("ConnectionStrings:Archiv", "Did you mean ConnectionStrings:Archive?")]
+    [InlineData("Cluster:Banana", "See --help.")]
+    [InlineData("Auth:Oidc:Banana", "See --help.")]
+    public void UnknownKey_IsOneError_InEverySource(string key, string advice)
     {
-        foreach (var value in (string[])["\"a value\"", """["a value","another"]"""])
+        var expected = $"{key} is not a setting. {advice}";
+        foreach (var value in (string[])["\"a value\"", """["a value","another"]""", "\"\"", "null"])
         {
-            var found = Assert.Single(UnknownKeys.Find(Json(Document(key, value))));
-
-            Assert.Equal((key, suggestion, stops), (found.Key, found.Suggestion, found.StopsStart));
-            Assert.DoesNotContain("a value", found.Message, StringComparison.Ordinal);
+            Assert.Equal([expected], UnknownKeys.Errors(Json(Document(key, value))));
         }
+
+        Assert.Equal([expected], UnknownKeys.Errors(Options($"--{key}=1")));
+        var name = Secrets.VariableOf(key);
+        Assert.Equal([$"{key} (from {name}) is not a setting. {advice}"], UnknownKeys.Errors(Variable(name)));
+    }
+
+    [Theory]
+    [InlineData("Cluster.Members")]
+    [InlineData("FaultInjection")]
+    [InlineData("Systems")]
+    [InlineData("Auth:Groups")]
+    [InlineData("Auth:ClientId")]
+    public void KeyInAFile_ThatIsNoSetting_IsRejected(string key) =>
+        Assert.StartsWith($"{key} is not a setting.", Assert.Single(UnknownKeys.Errors(Json(Document(key, "1")))));
+
+    [Fact]
+    public void EveryKey_IsKnown_AndIsRejectedWithALetterMissingAnywhere()
+    {
+        var settings = GatewaySettings.All.Where(setting => setting is not MapSetting && setting.Key.Contains(':'));
+        Assert.All(settings.Select(setting => setting.Key), key =>
+        {
+            Assert.Empty(UnknownKeys.Errors(Json(Document(key.ToUpperInvariant(), "1"))));
+            Assert.All(
+                Enumerable.Range(0, key.Length).Select(index => key.Remove(index, 1)).Except(GatewaySettings.Keys),
+                typo => Assert.StartsWith(typo, Assert.Single(UnknownKeys.Errors(Json(Document(typo, "1"))))));
+        });
+    }
+
+    [Theory]
+    [InlineData("Laboratory:Enabled", "FaultInjection:Enabled")]
+    [InlineData("Regions:BrakeShare", "Regions:DeletionGuardShare")]
+    [InlineData("Regions:BrakeMinimum", "Regions:DeletionGuardMinimum")]
+    [InlineData("Regions:Tls:Certificate", "Regions:Tls, a directory")]
+    [InlineData("Regions:Tls:Key", "Regions:Tls, a directory")]
+    [InlineData("Regions:Tls:Authority", "Regions:Tls, a directory")]
+    public void RemovedSetting_IsOneError_ThatNamesItsReplacement(string key, string replacement) => Assert.All(
+        [Json(Document(key, "1")), Options($"--{key}=1"), Variable(Secrets.VariableOf(key).ToUpperInvariant())],
+        configuration => Assert.Contains($" was removed. Use {replacement}", Assert.Single(Errors(configuration))));
+
+    [Theory]
+    [InlineData("Logging:LogLevel:Default", "\"x\"")]
+    [InlineData("Kestrel:Endpoints:Own:Url", "\"x\"")]
+    [InlineData("Authentication:Schemes:Bearer:Authority", "\"x\"")]
+    [InlineData("AllowedHosts", "\"x\"")]
+    [InlineData("environment", "\"x\"")]
+    [InlineData("ConnectionStrings:Default", "\"x\"")]
+    [InlineData("Shop:Members", "\"x\"")]
+    [InlineData("Auth:Groups:urn:ops", "\"x\"")]
+    [InlineData("Systems:orders", "\"x\"")]
+    [InlineData("Auth://Mode", "\"x\"")]
+    [InlineData("Auth:Oidc", "{}")]
+    [InlineData("Systems", "{}")]
+    public void KeyInAFile_ThatIsValidOrBelongsToOthers_IsLeftAlone(string key, string json) =>
+        Assert.Empty(UnknownKeys.Errors(Json(Document(key, json))));
+
+    [Theory]
+    [InlineData("CLUSTER")]
+    [InlineData("CLUSTER_PORT")]
+    [InlineData("CLUSTER_PORT_7000_TCP_ADDR")]
+    [InlineData("ARCHIVE_SERVICE_HOST")]
+    [InlineData("QUORATE_GATEWAY_SERVICE_PORT_HTTP")]
+    [InlineData("GATEWAY__EU_SERVICE_HOST")]
+    [InlineData("GATEWAY__EU_PORT_80_TCP")]
+    [InlineData("AUTH_MODE")]
+    [InlineData("Auth__ClientId")]
+    [InlineData("ConnectionStrings__orders")]
+    [InlineData("services__quorate__http__0")]
+    [InlineData("ASPNETCORE_Auth__Mode")]
+    [InlineData("QUORATE_URL")]
+    [InlineData("QUORATE_TOKEN")]
+    public void Variable_OfAnotherProgram_IsLeftAlone(string name) => Assert.Empty(UnknownKeys.Errors(Variable(name)));
+
+    [Theory]
+    [InlineData("QUORATE_CLUSTER_MEMBERS")]
+    [InlineData("CLUSTER__MEMBER")]
+    [InlineData("Cluster___Members")]
+    public void Variable_ThatMeansASetting_IsRejected(string name) =>
+        Assert.EndsWith("Did you mean Cluster:Members?", Assert.Single(UnknownKeys.Errors(Variable(name))));
+
+    [Fact]
+    public void CommandLine_AcceptsOnlySettings_AndTheSectionsOfTheFramework()
+    {
+        var options = Options("--Raft:Peers=1", "--Logging:LogLevel:Default=Debug", "--environment=Staging");
+
+        Assert.StartsWith("Raft:Peers is not a setting.", Assert.Single(UnknownKeys.Errors(options)));
     }
 
     [Fact]
-    public void EveryKey_IsKnown_AndIsFoundWithALetterMissingAnywhere() =>
-        Assert.All(GatewaySettings.Keys.Where(key => key.Contains(':') && !key.Contains('<')), key =>
+    public void InProcessGateway_WithAnUnknownKey_DoesNotStart()
     {
-        Assert.Empty(UnknownKeys.Find(Json(Document(key.ToUpperInvariant(), "1"))));
-        var typos = Enumerable.Range(0, key.Length).Select(index => key.Remove(index, 1));
-        foreach (var typo in typos.Where(typo => !GatewaySettings.Keys.Any(known => $"{typo}:".StartsWith($"{known}:", StringComparison.Ordinal))))
-        {
-            var found = Assert.Single(UnknownKeys.Find(Json(Document(typo, "1"))));
+        var configuration = Json("""{"Cluster":{"Member":"n1=127.0.0.1:1"},"Cache":{"Provider":"own"}}""");
 
-            Assert.NotNull(found.Suggestion);
-            Assert.Equal(key.Split(':')[0] is "Auth" or "Approvals" or "FaultInjection" or "Laboratory", found.StopsStart);
-        }
-    });
+        var error = Assert.Throws<StartupException>(
+            () => InProcessGateway.Open(configuration, NullLoggerFactory.Instance));
 
-    [Theory]
-    [InlineData("Logging:LogLevel:Default")]
-    [InlineData("Kestrel:Endpoints:Own:Url")]
-    [InlineData("Authentication:Schemes:Bearer:Authority")]
-    [InlineData("AllowedHosts")]
-    [InlineData("environment")]
-    [InlineData("ASPNETCORE_Auth:Mode")]
-    [InlineData("Auth:Groups:urn:ops")]
-    [InlineData("Systems:orders")]
-    [InlineData("Auth://Mode")]
-    public void KeyOfOthers_IsLeftAlone(string key) => Assert.Empty(UnknownKeys.Find(Json(Document(key, "\"x\""))));
+        Assert.Equal("Cluster:Member is not a setting. Did you mean Cluster:Members?", error.Message);
+    }
 
-    [Theory]
-    [InlineData("AUTH_MODE", false)]
-    [InlineData("AUTH_JWT_AUDIENCE", false)]
-    [InlineData("APPROVALS_QUORUM", false)]
-    [InlineData("Auth__ClientId", false)]
-    [InlineData("Authentication__Mode", false)]
-    [InlineData("QUORATE_AUTH_MODE", true)]
-    [InlineData("AUTH__MOD", true)]
-    [InlineData("Approval__Operations", true)]
-    public void Variable_ThatCanBelongToAnotherProgram_IsOnlyAWarning(string name, bool stops)
+    private static IConfiguration Options(params string[] args) =>
+        new ConfigurationBuilder().AddCommandLine(args).Build();
+
+    private static IConfiguration Variable(string name)
     {
         var prefix = $"TEST{Guid.NewGuid():N}_";
         Environment.SetEnvironmentVariable(prefix + name, "1");
         var configuration = new ConfigurationBuilder().AddEnvironmentVariables(prefix).Build();
         Environment.SetEnvironmentVariable(prefix + name, null);
-
-        Assert.Equal(stops, Assert.Single(UnknownKeys.Find(configuration)).StopsStart);
-    }
-
-    [Fact]
-    public void Environment_IsNamedAsThePlace_AndUnrelatedVariablesAreLeftAlone()
-    {
-        var prefix = $"TEST{Guid.NewGuid():N}_";
-        string[] names = ["Cluster__QuotaByte", "AUTH", "GATEWAY", "AUTH_SERVICE_PORT", "QUORATE_URL", "QUORATE_TOKEN"];
-        Array.ForEach(names, name => Environment.SetEnvironmentVariable(prefix + name, "1"));
-        var configuration = new ConfigurationBuilder().AddEnvironmentVariables(prefix).Build();
-        Array.ForEach(names, name => Environment.SetEnvironmentVariable(prefix + name, null));
-
-        Assert.Equal(
-            "Cluster:QuotaByte (from Cluster__QuotaByte) is not a setting. Did you mean Cluster:QuotaBytes?",
-            Assert.Single(UnknownKeys.Find(configuration)).Message);
+        return configuration;
     }
 }

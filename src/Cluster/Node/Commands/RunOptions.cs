@@ -100,7 +100,7 @@ internal sealed class RunOptions
                 + $"use --tls, --secret-file or {SecretVariable}, or listen on 127.0.0.1");
         }
 
-        var joins = parsed.GetResult(_join) is { Implicit: false };
+        var joins = IsOn(parsed, _join);
         var election = ReadRange(Text(parsed, _election), errors);
         var options = new NodeOptions
         {
@@ -116,7 +116,7 @@ internal sealed class RunOptions
             Tls = tls,
             QuotaBytes = ReadNumber(_quota, Text(parsed, _quota), Quantity.Bytes, long.MaxValue, "a size such as 1GiB", errors),
             Format = (int?)ReadNumber(_format, Text(parsed, _format), Quantity.Count, int.MaxValue, "a number", errors),
-            LeaseReads = parsed.GetResult(_leaseReads) is { Implicit: false },
+            LeaseReads = IsOn(parsed, _leaseReads),
         };
         errors.AddRange(options.Validate());
         return new RunSettings(options, peers, ReadLevel(Text(parsed, _logLevel), errors), ReadListen(_probes, Text(parsed, _probes), errors));
@@ -153,6 +153,9 @@ internal sealed class RunOptions
     // The value of an option that the library has complained about must not be asked for.
     private static string? Text(ParseResult parsed, Option<string> option) =>
         parsed.GetResult(option) is { } result && !result.Errors.Any() && (result.Implicit || result.Tokens.Count == 1) ? parsed.GetValue(option) : null;
+
+    private static bool IsOn(ParseResult parsed, Option<bool> option) =>
+        parsed.GetResult(option) is { } result && !result.Errors.Any() && parsed.GetValue(option);
 
     private static IPEndPoint? ReadListen(Option option, string? text, List<string> errors)
     {
@@ -248,9 +251,9 @@ internal sealed class RunOptions
             return LogLevel.Information;
         }
 
-        if (Enum.TryParse<LogLevel>(text, ignoreCase: true, out var level) && !char.IsAsciiDigit(text[0]))
+        if (Enum.GetNames<LogLevel>().Contains(text, StringComparer.OrdinalIgnoreCase))
         {
-            return level;
+            return Enum.Parse<LogLevel>(text, ignoreCase: true);
         }
 
         errors.Add($"--log-level: '{text}' is not one of {string.Join(", ", Enum.GetNames<LogLevel>()).ToLowerInvariant()}");

@@ -13,8 +13,6 @@ public sealed record CertificateName(string Role, string Id)
     private const string CommonName = "2.5.4.3";
     private const string OrganizationalUnit = "2.5.4.11";
 
-    public bool HasRole => Role is Node or Gateway or Region;
-
     public static CertificateName Of(X509Certificate2 certificate)
     {
         var parts = certificate.SubjectName.EnumerateRelativeDistinguishedNames().Where(part => !part.HasMultipleElements).ToList();

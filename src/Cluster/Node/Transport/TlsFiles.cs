@@ -20,40 +20,24 @@ public sealed class TlsFiles
 
     /// <exception cref="TransportException">A file is missing, cannot be read or is not what it should be.</exception>
     public TlsFiles(string directory)
-        : this(
-            Path.Combine(directory, "tls.crt"), Path.Combine(directory, "tls.key"), Path.Combine(directory, "ca.crt"),
-            $"in {Path.GetFullPath(directory)} (tls.crt, tls.key, ca.crt)")
     {
-    }
-
-    /// <summary>The same three files under any paths.</summary>
-    /// <exception cref="TransportException">A file is missing, cannot be read or is not what it should be.</exception>
-    public TlsFiles(string certificate, string key, string authority)
-        : this(certificate, key, authority, $"{certificate}, {key}, {authority}")
-    {
-    }
-
-    private TlsFiles(string certificate, string key, string authority, string location)
-    {
-        (CertificatePath, AuthorityPath) = (certificate, authority);
+        CertificatePath = Path.Combine(directory, "tls.crt");
+        AuthorityPath = Path.Combine(directory, "ca.crt");
+        string[] paths = [CertificatePath, Path.Combine(directory, "tls.key"), AuthorityPath];
         try
         {
-            _files = new CachedFiles<Set>([certificate, key, authority], texts => Set.Parse(texts, isRenewal: _files is not null));
+            _files = new CachedFiles<Set>(paths, texts => Set.Parse(texts, isRenewal: _files is not null));
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
         {
-            throw new TransportException($"cannot use the certificates {location}: {e.Message}", e);
+            var location = $"{Path.GetFullPath(directory)} (tls.crt, tls.key, ca.crt)";
+            throw new TransportException($"cannot use the certificates in {location}: {e.Message}", e);
         }
     }
 
     public string CertificatePath { get; }
 
     public string AuthorityPath { get; }
-
-    /// <summary>
-    /// Whether to accept a certificate that a trusted CA signed but that names no role. A server's must then name the host that was dialled.
-    /// </summary>
-    public bool AcceptsUnnamed { get; init; }
 
     /// <summary>What this process shows, with intermediate certificates.</summary>
     public SslStreamCertificateContext Certificate => _files.Current.Certificate;
@@ -65,14 +49,13 @@ public sealed class TlsFiles
     public string? Problem => _files.Problem;
 
     /// <summary>For one connection of one who dials. Who answers is judged by what its certificate names, not by the host.</summary>
-    /// <param name="host">The host that was dialled; see <see cref="AcceptsUnnamed"/>.</param>
-    public SslClientAuthenticationOptions ForClient(Func<CertificateName, bool> isExpected, string? host = null) => new()
+    public SslClientAuthenticationOptions ForClient(Func<CertificateName, bool> isExpected) => new()
     {
         TargetHost = "quorate",
         ClientCertificateContext = Certificate,
         CertificateChainPolicy = Trust(),
         AllowTlsResume = false,
-        RemoteCertificateValidationCallback = Accepts(isExpected, unnamed => host is not null && unnamed.MatchesHostname(host)),
+        RemoteCertificateValidationCallback = Accepts(isExpected),
     };
 
     /// <summary>For one connection of one who listens.</summary>
@@ -85,7 +68,7 @@ public sealed class TlsFiles
 
         // A session that is taken up again shows the certificate of its beginning, and no intermediate ones.
         AllowTlsResume = false,
-        RemoteCertificateValidationCallback = Accepts(isExpected, _ => true),
+        RemoteCertificateValidationCallback = Accepts(isExpected),
     };
 
     internal SslStream Dial(Stream inner) => Authenticated(inner, stream => stream.AuthenticateAsClient(ForClient(name => name.Role == CertificateName.Node)));
@@ -100,9 +83,9 @@ public sealed class TlsFiles
         return policy;
     }
 
-    private RemoteCertificateValidationCallback Accepts(Func<CertificateName, bool> isExpected, Func<X509Certificate2, bool> fits) => (_, shown, _, errors) =>
+    private RemoteCertificateValidationCallback Accepts(Func<CertificateName, bool> isExpected) => (_, shown, _, errors) =>
         errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch && shown is X509Certificate2 certificate
-        && CertificateName.Of(certificate) is var name && (isExpected(name) || (AcceptsUnnamed && !name.HasRole && fits(certificate)));
+        && isExpected(CertificateName.Of(certificate));
 
     private static SslStream Authenticated(Stream inner, Action<SslStream> authenticate)
     {

@@ -50,9 +50,6 @@ public sealed record Topology(
     IReadOnlyList<PartitionView> Partitions,
     bool FaultInjectionEnabled)
 {
-    /// <summary>Deprecated: the same as <c>faultInjectionEnabled</c>.</summary>
-    public bool LaboratoryEnabled => FaultInjectionEnabled;
-
     /// <summary>The links about which no node reports. Absent without any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LinkEnds>? UnmeasuredLinks { get; init; }

@@ -204,8 +204,4 @@ public sealed record EventsPayload(IReadOnlyList<EventView> Items);
 
 /// <summary>The payload of <see cref="LiveKinds.Missed"/>, whatever the topic.</summary>
 /// <param name="Count">The number of changes that were not delivered individually; 0 if unknown.</param>
-public sealed record Missed(long Count, string Reason)
-{
-    /// <summary>Deprecated: the same as <c>count</c>.</summary>
-    public long Changes => Count;
-}
+public sealed record Missed(long Count, string Reason);

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -9,18 +7,7 @@ public static partial class Routes
 
 /// <summary>This gateway's effective settings and the cluster-wide settings.</summary>
 /// <param name="Version">The gateway's version.</param>
-public sealed record SettingsView(string Version, IReadOnlyList<SettingView> Items)
-{
-    /// <summary>Configured keys that are not settings, and are ignored. Omitted if there are none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<UnknownSetting>? Unknown { get; init; }
-}
-
-/// <summary>A configured key that is not a setting. Its value is not shown, because it may be a secret.</summary>
-/// <param name="Key">The key as it was configured.</param>
-/// <param name="Suggestion">The setting that was probably meant; null if none is similar.</param>
-/// <param name="Place">The file or environment variable that sets the key; null for the command line.</param>
-public sealed record UnknownSetting(string Key, string? Suggestion, string? Place);
+public sealed record SettingsView(string Version, IReadOnlyList<SettingView> Items);
 
 /// <param name="Key">The configuration key, or the name of a setting stored in the cluster.</param>
 /// <param name="Value">The value; null if it is unset or secret. A value of the cluster is also null until the gateway has loaded the state.</param>

@@ -69,8 +69,7 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
             var encrypted = new SslStream(plain);
             made = encrypted;
             var ssl = tls.ForClient(
-                name => name.Role == CertificateName.Region && (_options.Region is null || name.Id == _options.Region),
-                context.InitialRequestMessage.RequestUri.IdnHost);
+                name => name.Role == CertificateName.Region && (_options.Region is null || name.Id == _options.Region));
             ssl.ApplicationProtocols = [SslApplicationProtocol.Http2];
             await encrypted.AuthenticateAsClientAsync(ssl, cancel).ConfigureAwait(false);
             return encrypted;

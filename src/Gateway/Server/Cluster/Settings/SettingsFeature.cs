@@ -17,11 +17,8 @@ internal static class SettingsFeature
     /// Returns this gateway's effective settings with the source of each value, and the cluster-wide settings. Secret values are omitted. Works without a
     /// quorum.
     /// </summary>
-    private static Microsoft.AspNetCore.Http.HttpResults.Ok<SettingsView> GetSettings(IConfiguration configuration, ClusterClient cluster)
-    {
-        List<UnknownSetting> unknown = [.. UnknownKeys.Find(configuration).Select(key => new UnknownSetting(key.Key, key.Suggestion, key.Origin.Place))];
-        return TypedResults.Ok(new SettingsView(Version, All(configuration, cluster)) { Unknown = unknown.Count > 0 ? unknown : null });
-    }
+    private static Microsoft.AspNetCore.Http.HttpResults.Ok<SettingsView> GetSettings(IConfiguration configuration, ClusterClient cluster) =>
+        TypedResults.Ok(new SettingsView(Version, All(configuration, cluster)));
 
     /// <summary>Secrets without their values.</summary>
     public static IReadOnlyList<SettingView> All(IConfiguration configuration, ClusterClient cluster) =>
@@ -39,7 +36,7 @@ internal static class SettingsFeature
 
     private static SettingView Of(IConfiguration configuration, string key, string? value)
     {
-        var (source, place) = SettingOrigin.Of(configuration, configuration.KeyInUse(key));
+        var (source, place) = SettingOrigin.Of(configuration, key);
         return new SettingView(key, value, source, place, Secret: false);
     }
 

@@ -159,6 +159,11 @@ public sealed record ClusterOptions(
             }
         }
 
+        if (members.Count == 0 && errors.Count == 0 && GatewaySettings.Members.IsSet(configuration))
+        {
+            errors.Add("Cluster:Members must list at least one node.");
+        }
+
         return members;
     }
 }

@@ -7,6 +7,10 @@ public static partial class CommandLine
         GatewaySettings.All.Where(setting => setting.Option is not null)
             .ToDictionary(setting => setting.Option!, setting => $"--{setting.Key}", StringComparer.Ordinal);
 
+    /// <summary>Without these, the gateway founds its own cluster. An unset shell variable must not cause that.</summary>
+    private static readonly Setting?[] ClusterSelectors =
+        [GatewaySettings.Members, GatewaySettings.Log, GatewaySettings.Genesis];
+
     public static bool AsksForHelp(string[] args) => args.Any(arg => arg is "--help" or "-h" or "-?");
 
     /// <exception cref="StartupException">An option is not known, lacks its value, or is a secret.</exception>
@@ -41,7 +45,13 @@ public static partial class CommandLine
                 throw new StartupException(problem);
             }
 
-            translated.Add(Short.GetValueOrDefault(name, name));
+            var option = Short.GetValueOrDefault(name, name);
+            if (value.Length == 0 && ClusterSelectors.Contains(GatewaySettings.Find(option[2..])))
+            {
+                throw new StartupException($"{name} must not be empty. Omit it to start a cluster in this process.");
+            }
+
+            translated.Add(option);
             translated.Add(value);
         }
 

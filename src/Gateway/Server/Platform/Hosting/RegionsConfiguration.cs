@@ -18,7 +18,7 @@ internal sealed class RegionsConfiguration
     private const string Coordinator = "Regions:Coordinator";
     private const string Secret = "Regions:Secret";
     private const string Topic = Secrets.RegionTopic;
-    private const string Tls = DeprecatedSettings.RegionTls;
+    private const string Tls = "Regions:Tls";
 
     /// <summary>What else is in the data directory.</summary>
     private static readonly string[] Reserved = ["keys", "followers", "admin-token", "curlrc", "gateway-id"];
@@ -100,10 +100,8 @@ internal sealed class RegionsConfiguration
         Require(!Has(Topic) || Has(Secret), $"{Secret} is required with {Topic}. Otherwise any client that can write to the topic could impersonate a region.");
         var listen = Has(Topic) && !Has(Listen) ? null : ReadListen();
         var beyond = (listen is not null && !IPAddress.IsLoopback(listen.Address)) || peers.Values.Any(peer => !peer.IsLoopback);
-        var hasFiles = _configuration.UsesRegionTlsFiles();
-        Require(!beyond || !hasFiles || Has(Secret), $"{Secret} is required with {Tls}:Certificate, because such certificates need not identify their region.");
         Require(
-            !beyond || Has(Tls) || hasFiles,
+            !beyond || Has(Tls),
             $"{Tls} is required, because {Listen} or {Peers} has a non-loopback address. Without TLS, the traffic could be read, modified and replayed.");
         Require(tls is null || peers.Values.All(peer => peer.Scheme == Uri.UriSchemeHttps), $"{Peers} must begin with https:// when {Tls} is set.");
         return new(regions, [self], ReadCoordinator(regions, null), 0, listen, peers, secret, tls, ReadLimits()) { Topic = topic };

@@ -81,23 +81,13 @@ internal static class Secrets
     {
         try
         {
-            return key == DeprecatedSettings.RegionTls && configuration.UsesRegionTlsFiles() ? ReadRegionTlsFiles(configuration, errors)
-                : configuration[key] is { Length: > 0 } directory ? new TlsFiles(directory)
-                : null;
+            return configuration[key] is { Length: > 0 } directory ? new TlsFiles(directory) : null;
         }
         catch (TransportException error)
         {
             errors.Add($"{key}: {error.Message}");
             return null;
         }
-    }
-
-    private static TlsFiles? ReadRegionTlsFiles(IConfiguration configuration, List<string> errors)
-    {
-        var keys = DeprecatedSettings.RegionTlsFiles;
-        var missing = keys.Where(key => !File.Exists(configuration[key])).ToList();
-        errors.AddRange(missing.Select(key => $"{key} must be a PEM file that exists, but is '{configuration[key]}'."));
-        return missing.Count > 0 ? null : new TlsFiles(configuration[keys[0]]!, configuration[keys[1]]!, configuration[keys[2]]!) { AcceptsUnnamed = true };
     }
 
     /// <summary>How an engine is reached; null when that is not set.</summary>

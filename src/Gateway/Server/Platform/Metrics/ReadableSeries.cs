@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Metrics;
 /// Decides which series a caller may read, and removes the others from a scrape. The exporter collects once for concurrent scrapes, so its
 /// text is filtered.
 /// </summary>
-/// <remarks>The same pass adds the gauges and counters, the <see cref="DeprecatedSeries"/> and each <see cref="IScrapeSection"/>.</remarks>
+/// <remarks>The same pass adds the gauges and counters, and each <see cref="IScrapeSection"/>.</remarks>
 internal static partial class ReadableSeries
 {
     private const string SystemLabel = SystemRights.SystemLabel;
@@ -101,7 +101,7 @@ internal static partial class ReadableSeries
         {
             var isOpenMetrics = context.Response.ContentType?.Contains("openmetrics") is true;
             var observed = context.RequestServices.GetRequiredService<QuorateMeter>().Scrape(isOpenMetrics);
-            text = DeprecatedSeries.AddTo(observed) + text;
+            text = observed + text;
             var sections = context.RequestServices.GetServices<IScrapeSection>().Select(section => section.TextFor(rights));
             await context.Response.WriteAsync(string.Concat(sections));
         }

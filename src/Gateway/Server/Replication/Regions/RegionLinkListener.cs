@@ -139,7 +139,7 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
             var question = RegionFrame.Open(asked);
             key = _secret is null ? null : RegionFrame.KeyOf(_secret, http.Request.Path, asked.Span, proof)
                 ?? throw new RegionLinkException(RefusalCodes.WrongSecret, "This region has a different region secret.");
-            if (http.Connection.ClientCertificate is { } shown && CertificateName.Of(shown) is { HasRole: true } name
+            if (http.Connection.ClientCertificate is { } shown && CertificateName.Of(shown) is var name
                 && question is RegionQuestion { Region: var claimed } && name.Id != claimed)
             {
                 throw new RegionLinkException(RefusalCodes.UnknownRegion, $"The certificate identifies {name}, but the message claims to be from '{claimed}'.");

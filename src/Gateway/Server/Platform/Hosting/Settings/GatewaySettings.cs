@@ -219,7 +219,7 @@ internal static class GatewaySettings
     { DefaultNote = "The first embedded region" };
 
     public static readonly TextSetting RegionTls = new(
-        DeprecatedSettings.RegionTls, null, "Certificate directory of this region. Required beyond loopback, with `https` in `Regions:Peers`.");
+        "Regions:Tls", null, "Certificate directory of this region. Required beyond loopback, with `https` in `Regions:Peers`.");
 
     public static readonly ListSetting RegionSecrets = new(
         "Regions:Secret", '\n', "Secret shared by all regions. Two are valid during rotation.") { IsSecret = true };
@@ -229,12 +229,10 @@ internal static class GatewaySettings
 
     public static readonly ShareSetting DeletionGuardShare = new(
         "Regions:DeletionGuardShare", Limits.DeletionGuardShare,
-        "Share of a collection that other regions can delete per minute before the [deletion guard](../concepts/regions.md#deletions) holds deletions.")
-    { Alias = "Regions:BrakeShare" };
+        "Share of a collection that other regions can delete per minute before the [deletion guard](../concepts/regions.md#deletions) holds deletions.");
 
     public static readonly NumberSetting DeletionGuardMinimum = new(
-        "Regions:DeletionGuardMinimum", Count, Limits.DeletionGuardMinimum, 1, 1_000_000, "Deletions that always pass the guard.")
-    { Alias = "Regions:BrakeMinimum" };
+        "Regions:DeletionGuardMinimum", Count, Limits.DeletionGuardMinimum, 1, 1_000_000, "Deletions that always pass the guard.");
 
     public static readonly NumberSetting MaxOutbox = new(
         "Regions:MaxOutbox", Count, Limits.MaxOutbox, 1_000, 10_000_000,
@@ -288,8 +286,8 @@ internal static class GatewaySettings
         "Environment:Color", "#3b82f6", "Color of that badge.", "a CSS colour name or #rrggbb", SettingRules.IsColor);
 
     public static readonly FlagSetting FaultInjectionEnabled = new(
-        DeprecatedSettings.FaultInjection, null, "Enables `/api/v1/lab`, which stops, starts, isolates and reconnects nodes.")
-    { Alias = "Laboratory:Enabled", DefaultNote = "On with embedded nodes, unless behind a proxy" };
+        "FaultInjection:Enabled", null, "Enables `/api/v1/lab`, which stops, starts, isolates and reconnects nodes.")
+    { DefaultNote = "On with embedded nodes, unless behind a proxy" };
 
     public static readonly FlagSetting WarmUpConsole = new(
         "Gateway:WarmUpConsole", true, "Renders the overview in the background after a start, for a faster first visit.");
@@ -302,13 +300,11 @@ internal static class GatewaySettings
     /// <summary>The fields above, in their order. It must be initialized after them.</summary>
     public static IReadOnlyList<Setting> All { get; } = [.. Fields.Select(declared => (Setting)declared.GetValue(null)!)];
 
-    /// <summary>Every key that may be set: the settings, the files of secrets, deprecated keys, and the key that only applications read.</summary>
+    /// <summary>Every key that may be set: the settings, the files of secrets, and the key that only applications read.</summary>
     public static IReadOnlyList<string> Keys { get; } =
     [
         .. All.Select(setting => setting is MapSetting map ? map.Pattern : setting.Key),
         .. All.Where(setting => setting.IsSecret).Select(setting => Secrets.FileOf(setting.Key)),
-        .. All.Select(setting => setting.Alias).OfType<string>(),
-        .. DeprecatedSettings.RegionTlsFiles,
         Deployment.GatewayKey,
     ];
 

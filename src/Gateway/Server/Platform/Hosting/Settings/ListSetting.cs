@@ -13,17 +13,19 @@ internal sealed record ListSetting(string Key, char Separator, string Meaning, s
 
     public static bool IsIndex(string segment) => segment.Length > 0 && segment.All(char.IsAsciiDigit);
 
-    public string[] Read(IConfiguration configuration, List<string>? errors = null) => Split(ValidText(configuration, Key, errors) ?? Preset ?? "");
+    public string[] Read(IConfiguration configuration, List<string>? errors = null) => Split(ValidText(configuration, errors) ?? Preset ?? "");
 
-    protected override string? TextAt(IConfiguration configuration, string key)
+    public override string? Text(IConfiguration configuration)
     {
-        var (text, items) = (configuration[key], configuration.GetSection(key).GetChildren().ToList());
+        var text = configuration[Key];
+        var items = configuration.GetSection(Key).GetChildren().ToList();
         if (items.Count == 0)
         {
             return text;
         }
 
-        var (ofText, ofItems) = (configuration.Precedence(key), items.Max(item => configuration.Precedence(item.Path)));
+        var ofText = Precedence(configuration, Key);
+        var ofItems = items.Max(item => Precedence(configuration, item.Path));
         if (ofText > ofItems)
         {
             return text;
@@ -41,6 +43,10 @@ internal sealed record ListSetting(string Key, char Separator, string Meaning, s
         section.GetChildren().FirstOrDefault(item => !(AllowsNamedItems || IsIndex(item.Key)) || item.GetChildren().Any()) is { } nested
             ? $"must be a string or an array of strings, but {nested.Path} is {(IsIndex(nested.Key) ? "an array or an object" : "set")}"
             : null;
+
+    /// <summary>The position of the last configuration source that has the key; -1 if none has it.</summary>
+    private static int Precedence(IConfiguration configuration, string key) =>
+        (configuration as IConfigurationRoot)?.Providers.ToList().FindLastIndex(each => each.TryGet(key, out _)) ?? 0;
 
     private string[] Split(string text) => text.Split(Separator, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

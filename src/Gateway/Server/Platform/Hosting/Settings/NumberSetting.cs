@@ -25,7 +25,7 @@ internal sealed record NumberSetting(string Key, NumberUnit Unit, long? Preset, 
 
     /// <returns>Null if the setting is not set or is invalid.</returns>
     public long? Find(IConfiguration configuration, List<string>? errors = null) =>
-        ValidText(configuration, configuration.KeyInUse(Key), errors) is { } text ? Unit.Parse(text) : null;
+        ValidText(configuration, errors) is { } text ? Unit.Parse(text) : null;
 
     public long Read(IConfiguration configuration, List<string>? errors = null) => Find(configuration, errors) ?? Preset!.Value;
 

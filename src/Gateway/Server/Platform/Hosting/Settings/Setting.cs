@@ -16,9 +16,6 @@ internal abstract record Setting(string Key, string Meaning)
     /// <summary>The short option of the command line.</summary>
     public string? Option { get; init; }
 
-    /// <summary>A deprecated key that still sets the value.</summary>
-    public string? Alias { get; init; }
-
     /// <summary>The value is never shown, and can come from the file that the key with the suffix <c>File</c> names.</summary>
     public bool IsSecret { get; init; }
 
@@ -28,48 +25,42 @@ internal abstract record Setting(string Key, string Meaning)
     public bool IsSet(IConfiguration configuration) => !string.IsNullOrEmpty(Text(configuration));
 
     /// <summary>The value as it was written.</summary>
-    public string? Text(IConfiguration configuration) => TextAt(configuration, configuration.KeyInUse(Key));
+    public virtual string? Text(IConfiguration configuration) => configuration[Key];
 
     /// <summary>The value as the settings page shows it.</summary>
     public virtual string? Display(IConfiguration configuration) => Text(configuration);
 
-    /// <summary>Validates the value and its shape, under the key and under its alias.</summary>
+    /// <summary>Validates the value and its shape.</summary>
     public void Check(IConfiguration configuration, List<string> errors)
     {
-        foreach (var key in Alias is null ? [Key] : (string[])[Key, Alias])
+        if (ShapeProblem(configuration.GetSection(Key)) is { } problem)
         {
-            if (ShapeProblem(configuration.GetSection(key)) is { } problem)
-            {
-                errors.Add($"{key} {problem}.");
-            }
-            else
-            {
-                ValidText(configuration, key, errors);
-            }
+            errors.Add($"{Key} {problem}.");
+            return;
         }
-    }
 
-    protected virtual string? TextAt(IConfiguration configuration, string key) => configuration[key];
+        ValidText(configuration, errors);
+    }
 
     /// <returns>The rest of a sentence that begins with the key, for each problem.</returns>
     protected abstract IEnumerable<string> Problems(string text);
 
     protected virtual string? ShapeProblem(IConfigurationSection section) =>
-        section.GetChildren().FirstOrDefault(child => !GatewaySettings.Keys.Contains(child.Path, StringComparer.OrdinalIgnoreCase)) is { } nested
+        section.GetChildren().FirstOrDefault(child => !RemovedSettings.Replacements.ContainsKey(child.Path)) is { } nested
             ? $"must be a single value, not an array or an object, but {nested.Path} is set"
             : null;
 
     /// <returns>Null if the value is not set or is invalid.</returns>
     /// <exception cref="StartupException">The value is invalid, and <paramref name="errors"/> is null.</exception>
-    protected string? ValidText(IConfiguration configuration, string key, List<string>? errors)
+    protected string? ValidText(IConfiguration configuration, List<string>? errors)
     {
-        var text = TextAt(configuration, key);
+        var text = Text(configuration);
         if (string.IsNullOrEmpty(text))
         {
             return null;
         }
 
-        List<string> problems = [.. Problems(text).Select(problem => $"{key} {problem.ReplaceLineEndings(" ")}.")];
+        List<string> problems = [.. Problems(text).Select(problem => $"{Key} {problem.ReplaceLineEndings(" ")}.")];
         if (problems.Count == 0)
         {
             return text;
@@ -86,7 +77,7 @@ internal sealed record TextSetting(string Key, string? Preset, string Meaning, s
     public override string? Default => Preset;
 
     /// <returns>Empty if there is neither a value nor a default.</returns>
-    public string Read(IConfiguration configuration, List<string>? errors = null) => ValidText(configuration, Key, errors) ?? Preset ?? "";
+    public string Read(IConfiguration configuration, List<string>? errors = null) => ValidText(configuration, errors) ?? Preset ?? "";
 
     protected override IEnumerable<string> Problems(string text) => IsValid?.Invoke(text) is false ? [$"must be {Rule}, but is '{text}'"] : [];
 }
@@ -96,7 +87,7 @@ internal sealed record FlagSetting(string Key, bool? Preset, string Meaning) : S
     public override string? Default => Preset is { } preset ? (preset ? "true" : "false") : null;
 
     public bool? Find(IConfiguration configuration, List<string>? errors = null) =>
-        ValidText(configuration, configuration.KeyInUse(Key), errors) is { } text ? bool.Parse(text) : Preset;
+        ValidText(configuration, errors) is { } text ? bool.Parse(text) : Preset;
 
     public bool Read(IConfiguration configuration, List<string>? errors = null) => Find(configuration, errors) is true;
 
@@ -109,7 +100,7 @@ internal sealed record ShareSetting(string Key, double Preset, string Meaning) :
     public override string Default => Preset.ToString(CultureInfo.InvariantCulture);
 
     public double Read(IConfiguration configuration, List<string>? errors = null) =>
-        Parse(ValidText(configuration, configuration.KeyInUse(Key), errors)) ?? Preset;
+        Parse(ValidText(configuration, errors)) ?? Preset;
 
     protected override IEnumerable<string> Problems(string text) => Parse(text) is null ? [$"must be a number above 0 and at most 1, but is '{text}'"] : [];
 

@@ -14,13 +14,15 @@ internal readonly record struct SettingOrigin(string Source, string? Place)
         var found =
             from provider in (configuration as IConfigurationRoot)?.Providers ?? []
             from each in keys.Where(name => provider.TryGet(name, out var value) && !string.IsNullOrEmpty(value)).Take(1)
-            select provider switch
-            {
-                EnvironmentVariablesConfigurationProvider => new SettingOrigin(SettingSources.Environment, Secrets.VariableOf(each)),
-                FileConfigurationProvider { Source: var file } =>
-                    new(SettingSources.File, file.FileProvider?.GetFileInfo(file.Path!).PhysicalPath ?? file.Path),
-                _ => new(SettingSources.CommandLine, null),
-            };
+            select Of(provider, each);
         return found.LastOrDefault(new SettingOrigin(SettingSources.Default, null));
     }
+
+    public static SettingOrigin Of(IConfigurationProvider provider, string key) => provider switch
+    {
+        EnvironmentVariablesConfigurationProvider => new(SettingSources.Environment, Secrets.VariableOf(key)),
+        FileConfigurationProvider { Source: var file } =>
+            new(SettingSources.File, file.FileProvider?.GetFileInfo(file.Path!).PhysicalPath ?? file.Path),
+        _ => new(SettingSources.CommandLine, null),
+    };
 }
