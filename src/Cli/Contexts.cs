@@ -24,7 +24,7 @@ internal sealed record Context(string Url, string? Token = null, string? TokenFi
         var (text, source) = File.Exists(TokenFile) ? (File.ReadAllText(TokenFile), $"The token in {TokenFile}")
             : (Token ?? connection.Token) is { } given ? (given, "The token")
             : (Environment.GetEnvironmentVariable(variable), variable);
-        return (text?.Trim() is var word && !word.AsSpan().ContainsAnyExceptInRange('!', '~') ? word : SavedText.Secret(text!)) switch
+        return (text?.Trim() is var word && !word.AsSpan().ContainsAnyExceptInRange('!', '~') ? word : SecretText.Secret(text!)) switch
         {
             { } token when token.Contains('\n') => throw new ExitException(Exit.Usage, $"{source} has several lines. Comments must begin with '# '."),
             { } token when token.AsSpan().ContainsAnyExceptInRange(' ', '~') =>
@@ -51,7 +51,7 @@ internal sealed record Contexts(string? Current, Dictionary<string, Context> All
     {
         try
         {
-            var text = File.Exists(FileName) ? ReadText(FileName) : "";
+            var text = File.Exists(FileName) ? SavedText.Read(FileName) : "";
             return string.IsNullOrWhiteSpace(text) ? new(null, []) : ContextsFormat.Parse(text);
         }
         catch (Exception error) when (error is JsonException or FormatException)
@@ -75,12 +75,6 @@ internal sealed record Contexts(string? Current, Dictionary<string, Context> All
         ? new("http://localhost:5080")
         : All.GetValueOrDefault(chosen) ?? throw new ExitException(
             Exit.NotFound, $"There is no context '{chosen}'. List contexts with 'quorate context', or create one with 'quorate login'.");
-
-    /// <summary>Plain ASCII, the usual case, needs no decoder from the node's assembly.</summary>
-    private static string ReadText(string path) =>
-        File.ReadAllBytes(path) is var bytes && !bytes.AsSpan().ContainsAnyExceptInRange((byte)'\t', (byte)'~')
-            ? Encoding.UTF8.GetString(bytes)
-            : SavedText.Read(path);
 
     private static async Task<FileStream> LockAsync()
     {

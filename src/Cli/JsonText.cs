@@ -1,16 +1,12 @@
 using System.Buffers;
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.RegularExpressions;
-using Quorate.Node.Storage;
 
 namespace Quorate.Cli;
 
 /// <summary>Converts between JSON values and the text that users type and read.</summary>
-internal static partial class JsonText
+internal static class JsonText
 {
     /// <summary>For files that users edit.</summary>
     public static JsonDocumentOptions Commented => new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
@@ -23,7 +19,7 @@ internal static partial class JsonText
     /// <param name="isLine">The caller names the line in errors.</param>
     public static JsonElement Parse(string text, bool isString, bool isLine = false)
     {
-        var json = isString ? Of(text) : text.TrimStart(SavedText.ByteOrderMark);
+        var json = isString ? Of(text) : text;
         try
         {
             return JsonElement.Parse(json);
@@ -33,6 +29,7 @@ internal static partial class JsonText
             var cause = json.TrimStart() switch
             {
                 "" => "It is empty.",
+                ['\uFEFF', ..] => "It begins with a byte order mark.",
                 ['{' or '[' or '/', ..] when IsCommentedJson(json) => "JSON allows neither comments nor trailing commas.",
                 ['{' or '[', ..] => CauseOf(error),
                 _ => null,
@@ -64,21 +61,16 @@ internal static partial class JsonText
         return true;
     }
 
-    /// <remarks>Even the most relaxed encoder escapes emoji and some spaces.</remarks>
     private static string Written(object? value)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(bytes, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        using (var writer = new Utf8JsonWriter(bytes, new() { Encoder = MinimalEscaping.ForTerminal }))
         {
             Write(writer, value);
         }
 
-        var text = Encoding.UTF8.GetString(bytes.WrittenSpan);
-        return text.Contains("\\u", StringComparison.Ordinal) ? Unescaped(text) : text;
+        return Encoding.UTF8.GetString(bytes.WrittenSpan);
     }
-
-    private static string Unescaped(string json) => Escape().Replace(
-        json, escape => escape.Length == 2 ? escape.Value : $"{(char)int.Parse(escape.ValueSpan[2..], NumberStyles.HexNumber, CultureInfo.InvariantCulture)}");
 
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The native build keeps this assembly whole.")]
     private static void Write(Utf8JsonWriter writer, object? value)
@@ -135,8 +127,4 @@ internal static partial class JsonText
             return false;
         }
     }
-
-    /// <summary>An escaped backslash, or an escaped character from U+00A0 on.</summary>
-    [GeneratedRegex(@"\\\\|\\u(?!00[0-9])[0-9A-F]{4}")]
-    private static partial Regex Escape();
 }

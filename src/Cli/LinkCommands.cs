@@ -113,7 +113,7 @@ internal static class LinkCommands
     {
         try
         {
-            return JsonElement.Parse(Node.Storage.SavedText.Read(path));
+            return JsonElement.Parse(SavedText.Read(path));
         }
         catch (JsonException error)
         {

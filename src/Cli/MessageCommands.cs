@@ -1,4 +1,3 @@
-using Quorate.Node.Storage;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;
@@ -57,9 +56,9 @@ internal static class MessageCommands
         {
             for (var number = 1L; await Task.Run(lines.MoveNext).WaitAsync(call.Stop); number++)
             {
-                // Errors from reading the input name the line themselves.
+                // An error from reading the input has no line.
                 place = $"Line {number}: ";
-                if (call.Get(AsString) ? lines.Current.Length > 0 : !string.IsNullOrWhiteSpace(lines.Current.TrimStart(SavedText.ByteOrderMark)))
+                if (call.Get(AsString) ? lines.Current.Length > 0 : !string.IsNullOrWhiteSpace(lines.Current))
                 {
                     var sent = await EnqueueAsync(JsonText.Parse(lines.Current, call.Get(AsString), isLine: true));
                     count++;

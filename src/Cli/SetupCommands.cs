@@ -27,7 +27,7 @@ internal static partial class SetupCommands
             var token = await (Console.IsInputRedirected
                 ? OrInputAsync(null, call.Stop)
                 : AnsiConsole.PromptAsync(new TextPrompt<string>("Token (create one in the console, under Access):").Secret(), call.Stop));
-            var context = new Context(call.Get(url), SavedText.Secret(token));
+            var context = new Context(call.Get(url), SecretText.Secret(token));
             var identity = await context.Connect().GetIdentityAsync(call.Stop);
             var contexts = await Contexts.UpdateAsync(saved =>
             {

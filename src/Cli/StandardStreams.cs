@@ -1,5 +1,4 @@
 using System.Text;
-using Quorate.Node.Storage;
 
 namespace Quorate.Cli;
 
@@ -14,26 +13,17 @@ internal static class StandardStreams
     /// <remarks>On Unix, text with several lines keeps its last CR, so that a CRLF file is printed as it was.</remarks>
     public static async Task<string> ReadAllAsync(CancellationToken stop)
     {
-        var lines = await Task.Run(() => Input().ToArray()).WaitAsync(stop);
-        var text = string.Concat(lines);
-        if (lines.Length == 1 || OperatingSystem.IsWindows())
+        var text = await Task.Run(() => SavedText.Read(Console.OpenStandardInput())).WaitAsync(stop);
+        if (!text.EndsWith('\n'))
         {
-            return WithoutBreak(text);
+            return text;
         }
 
-        return text.EndsWith('\n') ? text[..^1] : text;
+        text = text[..^1];
+        var dropsReturn = OperatingSystem.IsWindows() || !text.Contains('\n');
+        return dropsReturn && text.EndsWith('\r') ? text[..^1] : text;
     }
 
-    /// <summary>The input's lines as they arrive, without line breaks. CR alone separates lines only in input that has no LF.</summary>
-    public static IEnumerable<string> Lines() =>
-        Input().SelectMany((line, index) => index == 0 && !line.EndsWith('\n') ? line.Split('\r') : [WithoutBreak(line)]);
-
-    private static IEnumerable<string> Input() => SavedText.Lines(new BufferedStream(Console.OpenStandardInput()));
-
-    private static string WithoutBreak(string line) => line switch
-    {
-        [.. var text, '\r', '\n'] => text,
-        [.. var text, '\n'] => text,
-        _ => line,
-    };
+    /// <summary>The input's lines as they arrive, without line breaks.</summary>
+    public static IEnumerable<string> Lines() => SavedText.Lines(Console.OpenStandardInput());
 }

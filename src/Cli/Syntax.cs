@@ -1,5 +1,4 @@
 using System.CommandLine.Parsing;
-using System.Globalization;
 using System.Text.Unicode;
 
 namespace Quorate.Cli;
@@ -8,9 +7,7 @@ namespace Quorate.Cli;
 internal static class Syntax
 {
     private const string RawArguments = "/proc/self/cmdline";
-
-    private static readonly Dictionary<string, double> UnitMs =
-        new() { ["ms"] = 1, [""] = 1000, ["s"] = 1000, ["m"] = 60_000, ["h"] = 3_600_000, ["d"] = 86_400_000 };
+    private const long MaxDurationMs = 1_000_000_000_000;
 
     public static Command Runs(this Command command, Func<Call, Task> action)
     {
@@ -69,13 +66,12 @@ internal static class Syntax
         CustomParser = result =>
         {
             var text = result.Tokens[0].Value;
-            var number = text.TrimEnd('m', 's', 'h', 'd');
-            if (UnitMs.TryGetValue(text[number.Length..], out var unit) && double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count) && count * unit is >= 0 and < 1e12)
+            if (Quantity.DurationOrSeconds(text) is < MaxDurationMs and var milliseconds)
             {
-                return TimeSpan.FromMilliseconds(count * unit);
+                return TimeSpan.FromMilliseconds((double)milliseconds);
             }
 
-            result.AddError($"{name} must be a duration such as 500ms, 30s, 5m, 2h or 1d, but is '{text}'.");
+            result.AddError($"{name} must be a duration such as 500ms, 30s, 1m30s, 2h or 1d, but is '{text}'.");
             return null;
         },
     };
@@ -86,7 +82,7 @@ internal static class Syntax
 
     /// <summary>The text of a file, or all of the standard input if the path is omitted or <c>-</c>.</summary>
     public static async Task<string> FileOrInputAsync(string? path, CancellationToken stop) =>
-        path is null or "-" ? await StandardStreams.ReadAllAsync(stop) : Node.Storage.SavedText.Read(path);
+        path is null or "-" ? await StandardStreams.ReadAllAsync(stop) : SavedText.Read(path);
 
     /// <summary>The parser takes a mistyped option for a name or a value, and the runtime replaces bytes that are no UTF-8.</summary>
     private static void RefuseSlips(ParseResult parsed)

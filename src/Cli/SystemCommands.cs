@@ -15,8 +15,7 @@ internal static class SystemCommands
     private static readonly Option<string> Key = Flag<string>("--key", "The key of the records.");
     private static readonly Option<int?> Partition = Flag<int?>("--partition", "The partition of the records.");
     private static readonly Option<string[]> NewHeaders = Flag<string[]>("--header", "A header, as name=value. Can be repeated.");
-    private static readonly Option<bool> Base64 = Flag<bool>("--base64", "The value is bytes in base64.");
-    private static readonly Option<bool> Lines = Flag<bool>("--lines", "With --base64, each line is a record even if the input looks wrapped.");
+    private static readonly Option<bool> Base64 = Flag<bool>("--base64", "Each value is bytes in base64, on one line.");
     private static readonly Option<bool> Tombstone = Flag<bool>("--tombstone", "Write one record without a value. Requires --key.");
     private static readonly Option<bool> Strict = Flag<bool>(
         "--strict",
@@ -60,7 +59,7 @@ internal static class SystemCommands
     {
         var command = new Command("produce", "Writes records, and prints their positions.")
         {
-            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone, Strict, Raw,
+            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Tombstone, Strict, Raw,
         };
         ValueSchema.AddTo(command);
         KeySchema.AddTo(command);
@@ -86,7 +85,9 @@ internal static class SystemCommands
             : throw new ExitException(Exit.Usage, $"--header must be name=value, but is '{header}'."));
         var isRaw = call.Resets(Raw, Strict) || (call.Has(Strict) && !call.Get(Strict));
         var isSingle = call.Get(Tombstone) || call.Get(Value) is not (null or "-");
-        IEnumerable<string?> values = isSingle ? new[] { call.Get(Value) } : InputRecords(call);
+        IEnumerable<string?> values = isSingle
+            ? new[] { call.Get(Value) }
+            : StandardStreams.Lines().Where(line => line.Length > 0);
         if (call.Get(Strict))
         {
             var records = values.Select(value => RecordOf(call, value) with { RawHeaders = headers });
@@ -173,12 +174,6 @@ internal static class SystemCommands
             Schema = ValueSchema.ChoiceOf(call),
             KeySchema = KeySchema.ChoiceOf(call),
         };
-    }
-
-    private static IEnumerable<string> InputRecords(Call call)
-    {
-        var lines = StandardStreams.Lines().Where(line => line.Length > 0);
-        return call.Get(Base64) && !call.Get(Lines) ? WrappedBase64.Reject(lines) : lines;
     }
 
     private static async Task ConsumeAsync(Call call)

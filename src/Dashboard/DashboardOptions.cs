@@ -28,9 +28,6 @@ public sealed class DashboardOptions
     /// <summary>Ids of the regions, the gateway's own first; none when there is only one.</summary>
     public IReadOnlyList<string> Regions { get; set; } = [];
 
-    /// <summary>Decodes an uploaded text file. The gateway supplies the reader that its settings and command-line tool use.</summary>
-    public Func<Stream, string> DecodeText { get; set; } = file => new StreamReader(file, new System.Text.UTF8Encoding(false, true)).ReadToEnd();
-
     /// <summary>The largest request body that the gateway takes, in bytes: what can be stored can be typed.</summary>
     public int MaxPayloadBytes { get; set; } = 1 << 20;
 

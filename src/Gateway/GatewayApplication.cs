@@ -26,7 +26,6 @@ internal static class GatewayApplication
         builder.Services.AddDashboard(options =>
         {
             options.GatewayUrl = address;
-            options.DecodeText = file => string.Concat(Node.Storage.SavedText.Lines(file));
             options.AccessToken = AccessFeature.TokenOfCircuit;
             options.Provider = ProviderConfiguration.AuthorityOf(builder.Configuration, ProviderConfiguration.Oidc)?.Host;
             options.TokenDirectory = GatewayConfiguration.AsksWhoItIs(builder.Configuration) ? GatewayConfiguration.DataDirectory(builder.Configuration) : null;

@@ -5,7 +5,6 @@ using Quorate.Engines.Connections;
 using Quorate.Gateway.Api;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Metrics;
-using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 
 namespace Quorate.Fuzz;

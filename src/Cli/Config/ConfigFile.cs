@@ -15,9 +15,6 @@ internal sealed partial class ConfigFile
         Errors = new(source);
         text = text.Replace("\r\n", "\n").Replace('\r', '\n');
 
-        // Files that were joined can have several byte order marks.
-        text = text.Replace("\n\uFEFF", "\n", StringComparison.Ordinal);
-
         // Standard input arrives without its final line break, which is part of a block scalar.
         text = text.EndsWith('\n') ? text : text + '\n';
         var root = Parse(text);
@@ -25,6 +22,11 @@ internal sealed partial class ConfigFile
         if (Errors.Any && FalseSpace().Match(text) is { Success: true } space)
         {
             Errors.Add(LineAt(text, space.Index), "", "This line has a non-breaking space. Replace it with an ordinary space.");
+        }
+
+        if (Errors.Any && text.IndexOf('\uFEFF') is >= 0 and var mark)
+        {
+            Errors.Add(LineAt(text, mark), "", "This line has a byte order mark. Remove that invisible character.");
         }
 
         if (Errors.Any && ConflictMarker().Match(text) is { Success: true } marker)

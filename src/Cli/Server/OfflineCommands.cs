@@ -82,7 +82,7 @@ internal static class OfflineCommands
         try
         {
             var proved = receipt.Verify(genesis, new Ed25519Verifier());
-            var anchor = anchors is null ? null : await anchors.RunAsync(proved.Header, JsonElement.Parse(input!.TrimStart(SavedText.ByteOrderMark)));
+            var anchor = anchors is null ? null : await anchors.RunAsync(proved.Header, JsonElement.Parse(input!));
             ReceiptReport.Print(call, genesis, receipt.Changes.Count, proved, anchor);
         }
         catch (InvalidReceiptException error)

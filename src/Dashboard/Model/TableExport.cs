@@ -1,4 +1,5 @@
 using System.Text.Encodings.Web;
+using Quorate.Csv;
 
 namespace Quorate.Dashboard.Model;
 
@@ -23,33 +24,50 @@ public static class TableExport
         TableFormat format, Stream file, IReadOnlyList<string> columns, IAsyncEnumerable<IReadOnlyList<object?>> rows, CancellationToken cancellation = default)
     {
         await using var text = new StreamWriter(file, leaveOpen: true);
-        await WriteAsync(format == TableFormat.Csv ? Line(columns) : "[");
+        if (format == TableFormat.Csv)
+        {
+            await WriteCsvAsync(text, columns, rows, cancellation);
+            return;
+        }
+
+        await text.WriteAsync("[".AsMemory(), cancellation);
         var separator = "\n";
         await foreach (var row in rows.WithCancellation(cancellation))
         {
-            await WriteAsync(format == TableFormat.Csv ? Line(row) : separator + JsonSerializer.Serialize(columns.Zip(row).ToDictionary(cell => cell.First, cell => cell.Second), Json));
+            var members = columns.Zip(row).ToDictionary(cell => cell.First, cell => cell.Second);
+            await text.WriteAsync((separator + JsonSerializer.Serialize(members, Json)).AsMemory(), cancellation);
             separator = ",\n";
         }
 
-        await WriteAsync(format == TableFormat.Csv ? "" : "\n]\n");
-
-        Task WriteAsync(string part) => text.WriteAsync(part.AsMemory(), cancellation);
+        await text.WriteAsync("\n]\n".AsMemory(), cancellation);
     }
 
-    private static string Line(IReadOnlyList<object?> cells) => string.Join(',', cells.Select(value => Quote(Plain(value)))) + "\r\n";
-
-    private static string Plain(object? value) => value switch
+    private static async Task WriteCsvAsync(
+        TextWriter text, IReadOnlyList<string> columns, IAsyncEnumerable<IReadOnlyList<object?>> rows,
+        CancellationToken cancellation)
     {
-        null => "",
+        List<IReadOnlyList<string?>> batch = [columns];
+        await foreach (var row in rows.WithCancellation(cancellation))
+        {
+            if (batch.Count == CsvText.BatchRows)
+            {
+                await WriteBatchAsync();
+                batch.Clear();
+            }
+
+            batch.Add([.. row.Select(Plain)]);
+        }
+
+        await WriteBatchAsync();
+
+        Task WriteBatchAsync() => text.WriteAsync(CsvText.Of(batch, "\r\n").AsMemory(), cancellation);
+    }
+
+    private static string? Plain(object? value) => value switch
+    {
+        null or "" => null,
         DateTimeOffset at => at.UtcDateTime.ToString("O"),
         IFormattable figure => figure.ToString(null, System.Globalization.CultureInfo.InvariantCulture),
-        _ => value.ToString() ?? "",
+        _ => value.ToString(),
     };
-
-    /// <summary>A cell that a spreadsheet would run as a formula gets an apostrophe before it.</summary>
-    private static string Quote(string text)
-    {
-        var safe = text.Length > 0 && "=+-@\t".Contains(text[0]) && !double.TryParse(text, out _) ? "'" + text : text;
-        return safe.AsSpan().IndexOfAny(",\"\r\n") >= 0 ? $"\"{safe.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : safe;
-    }
 }

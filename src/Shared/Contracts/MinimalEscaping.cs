@@ -8,15 +8,20 @@ namespace Quorate.Contracts;
 /// Leaves all text beyond ASCII unescaped. The framework's most relaxed encoder still escapes emoji and other
 /// characters outside the Basic Multilingual Plane, which triples their size. Not for JSON inside HTML.
 /// </summary>
-internal sealed class MinimalEscaping : JavaScriptEncoder
+/// <param name="firstUnescaped">No character from this one on is escaped.</param>
+internal sealed class MinimalEscaping(int firstUnescaped) : JavaScriptEncoder
 {
-    public static readonly MinimalEscaping Instance = new();
+    public static readonly MinimalEscaping Instance = new(0x80);
+
+    /// <summary>Also escapes the control characters beyond ASCII, which a terminal would execute.</summary>
+    public static readonly MinimalEscaping ForTerminal = new(0xA0);
 
     private static JavaScriptEncoder Relaxed => UnsafeRelaxedJsonEscaping;
 
     public override int MaxOutputCharactersPerInputCharacter => Relaxed.MaxOutputCharactersPerInputCharacter;
 
-    public override bool WillEncode(int unicodeScalar) => unicodeScalar < 0x80 && Relaxed.WillEncode(unicodeScalar);
+    public override bool WillEncode(int unicodeScalar) =>
+        unicodeScalar < firstUnescaped && Relaxed.WillEncode(unicodeScalar);
 
     public override unsafe bool TryEncodeUnicodeScalar(
         int unicodeScalar, char* buffer, int bufferLength, out int numberOfCharactersWritten) =>

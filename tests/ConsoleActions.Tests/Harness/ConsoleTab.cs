@@ -36,7 +36,6 @@ internal sealed class ConsoleTab : IAsyncDisposable
             options.Regions = served.Regions;
             options.TokenDirectory = served.TokenDirectory;
             options.HasPasswords = served.HasPasswords;
-            options.DecodeText = served.DecodeText;
         });
 
         // bunit writes and parses the whole page after each render. Styles and icons would be most of it.

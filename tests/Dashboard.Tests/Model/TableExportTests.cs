@@ -8,8 +8,23 @@ public class TableExportTests
     [Fact]
     public async Task Csv_AwkwardCells_AreQuoted() => Assert.Equal("a,b\r\n\"x,\"\"y\"\"\",1.5\r\n", await WriteAsync(TableFormat.Csv, ["a", "b"], ["x,\"y\"", 1.5]));
 
+    [Theory]
+    [InlineData("=1+1", "'=1+1")]
+    [InlineData("-1+1", "'-1+1")]
+    [InlineData("@sum", "'@sum")]
+    [InlineData("\r=1", "\"'\r=1\"")]
+    public async Task Csv_Formula_IsDisarmed(string cell, string written) =>
+        Assert.Equal($"a\r\n{written}\r\n", await WriteAsync(TableFormat.Csv, ["a"], [cell]));
+
     [Fact]
-    public async Task Csv_Formula_IsDisarmed() => Assert.Equal("a\r\n'=1+1\r\n", await WriteAsync(TableFormat.Csv, ["a"], ["=1+1"]));
+    public async Task Csv_ManyRowsAndALongCell_AreComplete()
+    {
+        string[] cells = [.. Enumerable.Range(0, 600).Select(number => $"{number}"), new('é', 2_000_000)];
+
+        var csv = await WriteAsync(TableFormat.Csv, ["a", "b"], [.. cells.Select(cell => new[] { cell, null })]);
+
+        Assert.Equal(["a,b", .. cells.Select(cell => cell + ","), ""], csv.Split("\r\n"));
+    }
 
     [Fact]
     public async Task Csv_NegativeNumber_StaysANumber() => Assert.Equal("a\r\n-5\r\n", await WriteAsync(TableFormat.Csv, ["a"], [-5]));

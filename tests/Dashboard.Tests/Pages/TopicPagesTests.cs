@@ -235,7 +235,9 @@ public class TopicPagesTests : ConsoleContext
     [InlineData("1.5H", 5_400_000L)]
     [InlineData("-1", -1L)]
     [InlineData("7", null)]
-    [InlineData("7 m", null)]
+    [InlineData("7 m", 420_000L)]
+    [InlineData("1m30s", 90_000L)]
+    [InlineData("-00:00:01", null)]
     [InlineData("0.5 ms", null)]
     [InlineData("9999999999999999999 d", null)]
     public void Duration_NeedsAUnit(string typed, long? milliseconds)

@@ -52,7 +52,7 @@ public sealed class HistoryTests(Databases databases)
         Assert.False(new AccessGrant(AccessAreas.Data, AccessLevels.Manage).Allows(AccessAreas.Elections, AccessLevels.Write, ArchiveWriter.Election));
         Assert.Equal(HttpStatusCode.Forbidden, (await ada.GetAsync($"{Routes.ArchiveExport}?list=audit")).StatusCode);
         Assert.Contains("\"'=deployed, at last\"", await ada.GetStringAsync($"{Routes.ArchiveExport}?format=csv"));
-        Assert.StartsWith("series,at,min,max,mean,last\n\"quorate_keys\"", await ada.GetStringAsync($"{Routes.SeriesExport}?query=quorate_keys&format=csv"));
+        Assert.StartsWith("series,at,min,max,mean,last\nquorate_keys,", await ada.GetStringAsync($"{Routes.SeriesExport}?query=quorate_keys&format=csv"));
 
         // What neither the cluster nor the audit's files have any more.
         var then = DateTimeOffset.UtcNow.AddDays(-3);
@@ -65,7 +65,7 @@ public sealed class HistoryTests(Databases databases)
         var older = await cluster.Api.GetAsync($"{audit}&cursor={(await cluster.Api.GetAsync(audit))["nextCursor"]}");
         Assert.Equal("retired", Assert.Single(older["items"].EnumerateArray()).GetProperty("account").GetString());
         using var admin = new HttpClient { BaseAddress = cluster.Address, DefaultRequestHeaders = { Authorization = new("Bearer", cluster.Token) } };
-        Assert.Contains("\"retired\"", await admin.GetStringAsync($"{Routes.AuditExport}?format=csv&{Ever}"));
+        Assert.Contains(",retired,", await admin.GetStringAsync($"{Routes.AuditExport}?format=csv&{Ever}"));
     }
 
     [PostgresFact]

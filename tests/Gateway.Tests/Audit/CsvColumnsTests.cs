@@ -38,7 +38,7 @@ public sealed class CsvColumnsTests(GuardedFixture gateways) : IDisposable
             (csv = await _http.GetStringAsync($"{Routes.AuditExport}?format=csv")).Contains(last, StringComparison.Ordinal));
 
         Assert.StartsWith(AuditColumns + "\n", csv);
-        Assert.Contains($"\"{reason}\"", csv);
+        Assert.Contains($",{reason},", csv);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
     [Trait("Category", "Slow")]
     public async Task Values_InALatin1Locale_AreStoredAndPrintedAsUtf8()
     {
-        var json = $$"""{"a":"{{Text.Replace("\\", "\\\\")}}","b":"\u001B"}""";
+        var json = $$"""{"a":"{{Text.Replace("\\", "\\\\")}}","b":"\u001B\u009B"}""";
 
         var outcome = await _shell.RunAsync($"""
             quorate kv put text '{Text}' >&2; quorate kv get text
@@ -40,12 +40,12 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
     [LinuxTheory(Needs.Shell)]
     [InlineData("{\n\"a\": 1\n\"b\": 2}", "line 3, byte 1")]
     [InlineData("// limits\n{\"a\": 1}", "comments")]
-    [InlineData("a\ncafé\n", "Line 2 is not valid UTF-8")]
+    [InlineData("a\ncafé\n", "not valid UTF-8")]
     public async Task Put_OfBadInput_NamesTheCause(string latin1, string cause) =>
         (await _shell.RunAsync("quorate kv put bad", Encoding.Latin1.GetBytes(latin1))).Failed(64, cause);
 
     [LinuxTheory(Needs.Shell)]
-    [InlineData("\uFEFF1\r\n   \r\n\r\n\uFEFF{\"a\": \"😀\"}\r\n x\ry \né", "1\n{\"a\":\"😀\"}\n x\ry \né\n", 4)]
+    [InlineData("\uFEFF1\r\n   \r\n\r\n{\"a\": \"😀\"}\r\n x y \né", "1\n{\"a\":\"😀\"}\n x y \né\n", 4)]
     [InlineData("1\r2\r", "1\n2\n", 2)]
     [Trait("Category", "Slow")]
     public async Task Send_SkipsBlankLines_AndKeepsTheOthersExactly(string input, string bodies, int count)
@@ -59,7 +59,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
 
     [LinuxTheory(Needs.Shell)]
     [InlineData("{\"cut\":", 64, "Line 5: The value is not valid JSON")]
-    [InlineData("café", 64, "Line 5 is not valid UTF-8")]
+    [InlineData("\u00EF\u00BB\u00BF{}", 64, "Line 5: The value is not valid JSON at byte 1. It begins with a byte")]
     [InlineData("{\"a\":1,\"a\":2}", 64, "Line 5: ")]
     public async Task Send_AtABadLine_StopsAndNamesIt(string latin1, int code, string cause)
     {
@@ -118,6 +118,24 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
     [InlineData("printf 'one\\ntwo\\n' | quorate login $QUORATE_URL", 64, "several lines")]
     [InlineData("quorate kv put k \"$(printf 'caf\\351')\"", 64, "not valid UTF-8")]
     public async Task UnusableText_IsRejected_WithItsCause(string script, int code, string cause) => (await _shell.RunAsync(script)).Failed(code, cause);
+
+    [Theory]
+    [InlineData("5m", 300_000)]
+    [InlineData("5min", 300_000)]
+    [InlineData("1m30s", 90_000)]
+    [InlineData("30", 30_000)]
+    [InlineData(".5", 500)]
+    [InlineData("1m30", null)]
+    [InlineData("-1s", null)]
+    [InlineData("", null)]
+    public void Duration_HasTheUnitsOfSettings_AndAPlainNumberIsSeconds(string text, int? milliseconds)
+    {
+        var option = Cli.Syntax.Duration("--ttl", "");
+
+        var parsed = new System.CommandLine.Command("put") { option }.Parse(["--ttl", text]);
+
+        Assert.Equal(milliseconds, parsed.Errors.Count > 0 ? null : (int?)parsed.GetValue(option)?.TotalMilliseconds);
+    }
 
     private async Task<string> CreateQueueAsync(string settings = "{}")
     {

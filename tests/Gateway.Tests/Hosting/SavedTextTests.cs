@@ -1,7 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Configuration;
 using Quorate.Gateway.Hosting;
-using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Tests.Hosting;
@@ -25,15 +24,14 @@ public sealed class SavedTextTests : IDisposable
         text => Assert.Equal(text, SavedText.Read(Save(encoding, mark + text))));
 
     [Theory]
-    [InlineData("610A62E90A", "Line 2 is not valid UTF-8")]
-    [InlineData("FFFE61000A0000D8", "Line 2 is not valid UTF-16")]
-    [InlineData("7B007D00", "Line 1 looks like UTF-16 without a byte order mark")]
-    [InlineData("610A620063000A00", "Line 2 looks like UTF-16 without a byte order mark")]
-    public void Read_OfUndecodableBytes_NamesLineAndCause(string hex, string cause)
+    [InlineData("610A62E90A")]
+    [InlineData("EFBBBF610A62E90A")]
+    [InlineData("61C3")]
+    public void Read_OfInvalidUtf8_NamesTheCause(string hex)
     {
         File.WriteAllBytes(_file, Convert.FromHexString(hex));
 
-        Assert.StartsWith(cause, Assert.Throws<FormatException>(() => SavedText.Read(_file)).Message);
+        Assert.Contains("not valid UTF-8", Assert.Throws<FormatException>(() => SavedText.Read(_file)).Message);
     }
 
     [Theory]

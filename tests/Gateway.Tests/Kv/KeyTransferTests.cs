@@ -14,7 +14,7 @@ public sealed class KeyTransferTests(GuardedFixture gateways)
     [Theory]
     [InlineData("""[{"key":"a","value":{"x":1.0}},{"key":"b","value":null}]""")]
     [InlineData("{\"key\":\"a\",\"value\":{\"x\":1.0}}\r\n\r\n{\"value\":null,\"key\":\"b\"}\r\n")]
-    [InlineData("\uFEFF// settings\r{ \"a\": { \"x\": /* kept */ 1.0, },\r  \"b\": null, } // end")]
+    [InlineData("// settings\r{ \"a\": { \"x\": /* kept */ 1.0, },\r  \"b\": null, } // end")]
     [InlineData("""{"items":[{"key":"a","value":{"x":1.0},"size":9,"truncated":false},{"key":"b","value":null}],"nextCursor":null}""")]
     public void File_InEachForm_HasTheSameEntries(string text) =>
         Assert.Equal(["a {\"x\":1.0}", "b null"], KeyFile.Parse(text).Select(entry => $"{entry.Key} {entry.Value.GetRawText()}"));

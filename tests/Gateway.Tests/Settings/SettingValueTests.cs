@@ -6,7 +6,6 @@ using Quorate.Client.Coordination;
 using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
-using Quorate.Node.Commands;
 
 namespace Quorate.Gateway.Tests.Settings;
 

@@ -146,22 +146,13 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
 
     [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
-    public async Task CommandLine_RejectsWrappedBase64_BeforeItWritesARecord()
+    public async Task CommandLine_WritesEachLineOfBase64_UntilAnInvalidOne()
     {
         using var shell = new Shell(Gateways.First);
         var produce = $"quorate system produce events {Topic} --partition 0 --base64";
 
-        var wrapped = await shell.RunAsync($"head -c 107 /dev/zero | base64 | {produce} 2>&1");
-        var accepted = await shell.RunAsync($"""
-            head -c 107 /dev/zero | base64 | {produce} --lines
-            (head -c 57 /dev/zero | base64; echo YQ==; echo Yg==) | {produce}
-            head -c 57 /dev/zero | base64 | {produce}
-            head -c 144 /dev/zero | base64 -w64 | {produce}
-            mkfifo written
-            (head -c 96 /dev/zero | base64 -w64; cat written >/dev/null) | {produce} | (head -n 2; echo >written)
-            """);
+        var outcome = await shell.RunAsync(produce, $"{new string('A', 76)}\r\nYQ==\r\n?\r\nYg==\r\n");
 
-        Assert.Contains("base64 -w0", wrapped.Output);
-        Assert.Equal("0:0\n0:1\n0:2\n0:3\n0:4\n0:5\n0:6\n0:7\n0:8\n0:9\n0:10", accepted.Succeeded().Trim());
+        outcome.Failed(64, "base64", "records written: 2");
     }
 }

@@ -23,7 +23,18 @@ public sealed class RunOptionsTests : IDisposable
         Assert.Equal(LogLevel.Debug, settings.LogLevel);
     }
 
+    [Fact]
+    public void Switch_ThatIsFalse_IsOff()
+    {
+        var settings = Read("--join", "false", "--lease-reads=false");
+
+        Assert.Empty(_errors);
+        Assert.NotEmpty(settings.Node.Founders);
+        Assert.False(settings.Node.LeaseReads);
+    }
+
     [Theory]
+    [InlineData("--log-level", "debug,error")]
     [InlineData("--election-ms", "250")]
     [InlineData("--quota-bytes", "plenty")]
     [InlineData("--format", "newest")]

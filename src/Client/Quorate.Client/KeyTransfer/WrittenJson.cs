@@ -15,7 +15,7 @@ internal static class WrittenJson
     public static List<JsonElement> Parse(string text)
     {
         // The parser ends lines and comments at LF only. A CR cannot occur inside a valid string.
-        var bytes = Encoding.UTF8.GetBytes(text.TrimStart('\uFEFF').Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') + "\n");
+        var bytes = Encoding.UTF8.GetBytes(text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') + "\n");
         var reader = new Utf8JsonReader(bytes, Options);
         var values = new List<JsonElement>();
         try

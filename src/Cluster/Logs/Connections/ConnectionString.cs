@@ -18,6 +18,8 @@ public sealed partial class ConnectionString
     public const string Kafka = "kafka";
     public const string Etcd = "etcd";
 
+    private const long MaxDormantMs = 100_000 * TimeSpan.MillisecondsPerDay;
+
     private static readonly string[] Files = ["ca", "cert", "key"];
     private static readonly string[] Flags = ["tls", "unsafe", "compact"];
     private static readonly string[] Common = ["tls", .. Files, "allow", "payloads", "dormant"];
@@ -76,14 +78,8 @@ public sealed partial class ConnectionString
                 return TimeSpan.Zero;
             }
 
-            var match = Duration().Match(this["dormant"] ?? "");
-            if (!match.Success)
-            {
-                return null;
-            }
-
-            var seconds = match.Groups[2].Value switch { "d" => 86_400, "h" => 3600, "m" => 60, _ => 1 };
-            return TimeSpan.FromSeconds(seconds * long.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
+            var milliseconds = Contracts.Quantity.Duration(this["dormant"] ?? "");
+            return milliseconds is >= 1000 and <= MaxDormantMs ? TimeSpan.FromMilliseconds((double)milliseconds) : null;
         }
     }
 
@@ -148,7 +144,7 @@ public sealed partial class ConnectionString
                 : "must set 'sasl' to plain, scram-sha-256, scram-sha-512 or oauthbearer",
             _options["payloads"].ToList() is [] or ["open" or "granted" or "none"] ? null : "must set 'payloads' once, to open, granted or none",
             this["dormant"] is null || DormantAfter is not null ? null
-                : "must set 'dormant' to off, or to a whole number and one of the units d, h, m and s, such as 1d",
+                : "must set 'dormant' to off, or to a duration of at least 1s, such as 1d",
             this["partitioner"] is null or "murmur2" or "crc32" or "fnv1a" ? null : "must set 'partitioner' to murmur2, crc32 or fnv1a",
             this["version"] is null || Version.TryParse(this["version"], out _) ? null : "must set 'version' to a Kafka version such as 0.9.0.1",
             List("jobs").All(entry => entry.Split(':', 2) is ["bullmq" or "bull" or "sidekiq" or "celery" or "rq" or "hangfire", not ""]) ? null
@@ -174,9 +170,6 @@ public sealed partial class ConnectionString
             return $"has a {files} file that cannot be used: {error.Message.TrimEnd('.')}";
         }
     }
-
-    [GeneratedRegex(@"^([1-9][0-9]{0,4})([dhms])\z")]
-    private static partial Regex Duration();
 
     [GeneratedRegex(
         @"^(?<kind>redis|kafka|etcd)(?<secure>s)?://((?<user>[^:@/?]*)(:(?<password>[^@/?]*))?@)?"

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
+using Quorate.Contracts;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Transport;
 using Command = System.CommandLine.Command;

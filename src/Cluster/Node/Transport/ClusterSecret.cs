@@ -55,10 +55,10 @@ public sealed class ClusterSecret
 
     private static byte[][] Parse(string text)
     {
-        var secrets = SavedText.SecretLines(text);
+        var secrets = SecretText.SecretLines(text);
 
         // A line with encoding residue counts both ways: earlier versions use it as it is, and a peer's copy may be saved without the residue.
-        var cleaned = secrets.Select(SavedText.WithoutResidue).Where(secret => secret.Length >= Shortest).Except(secrets);
+        var cleaned = secrets.Select(SecretText.WithoutResidue).Where(secret => secret.Length >= Shortest).Except(secrets);
         return secrets.Length is 0 or > Most ? throw new FormatException($"there must be 1 to {Most} secrets")
             : secrets.Any(secret => secret.Length < Shortest) ? throw new FormatException($"a secret must have at least {Shortest} characters")
             : [.. secrets.Concat(cleaned).Select(Encoding.UTF8.GetBytes)];

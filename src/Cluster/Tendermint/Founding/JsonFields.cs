@@ -30,6 +30,7 @@ internal sealed class JsonFields
     {
         try
         {
+            // A logged command can carry a genesis with a byte order mark, and must replay with the same result.
             return string.IsNullOrWhiteSpace(json) ? throw new FormatException("The file is empty.") : new(JsonElement.Parse(json.TrimStart('\uFEFF')), "");
         }
         catch (JsonException error)

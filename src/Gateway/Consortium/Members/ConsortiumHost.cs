@@ -2,7 +2,6 @@ using Quorate.Byzantine;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Engines.Links;
 using Quorate.Gateway.Hosting;
-using Quorate.Node.Storage;
 using Quorate.Tendermint;
 using Quorate.Tendermint.Chain;
 

@@ -28,7 +28,7 @@ internal sealed record ArchiveOptions(bool Enabled, string Directory, Func<strin
         var options = new ArchiveOptions(
             Enabled: GatewaySettings.ArchiveEnabled.Read(configuration, errors),
             Directory: Path.Combine(GatewayConfiguration.DataDirectory(configuration), "archive"),
-            Connection: string.IsNullOrEmpty(given) ? null : () => string.IsNullOrEmpty(file) ? given : Node.Storage.SavedText.ReadSecret(file),
+            Connection: string.IsNullOrEmpty(given) ? null : () => string.IsNullOrEmpty(file) ? given : Node.Storage.SecretText.ReadSecret(file),
             BufferBytes: GatewaySettings.ArchiveBufferBytes.Read(configuration, errors),
             Interval: TimeSpan.FromMilliseconds(GatewaySettings.ArchiveIntervalMs.Read(configuration, errors)),
             Days: (int)GatewaySettings.ArchiveDays.Read(configuration, errors),

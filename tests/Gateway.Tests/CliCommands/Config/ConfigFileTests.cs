@@ -45,11 +45,11 @@ public sealed class ConfigFileTests
     [InlineData("%YAML 1.2\n---\naccounts:\n  a:\n    roles:\n    - !!str viewer # A comment\nroles:\n...\n---\n")]
     [InlineData("accounts:\n  b: &base { roles: [viewer] }\n  a:\n    <<: *base")]
     [InlineData("accounts:\n  b: &base { roles: [admin] }\n  a:\n    roles: [viewer]\n    <<: *base")]
-    [InlineData("roles:\n\uFEFFaccounts:\n  a: { roles: [viewer] }")]
     public void OtherSpellings_GiveTheSameObject(string text) =>
         Assert.Equal("""{"roles":["viewer"]}""", Read(text).Objects[new(ConfigSection.Accounts, "a")].ToJsonString());
 
     [Theory]
+    [InlineData("roles:\n\uFEFFaccounts:\n  a: { roles: [viewer] }", "line 2: This line has a byte order mark")]
     [InlineData("# Nothing\n", "line 1: The file is empty")]
     [InlineData("- a", "line 1: Expected a mapping with the fields systems, roles")]
     [InlineData("roles: {}\nrole: {}", "line 2, role: Unknown field")]

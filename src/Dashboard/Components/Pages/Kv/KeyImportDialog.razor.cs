@@ -1,12 +1,11 @@
 using System.Text;
 using Microsoft.AspNetCore.Components.Forms;
-using Microsoft.Extensions.Options;
 using MudBlazor;
 
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>Imports a file of keys: shows what would change, then writes exactly that.</summary>
-public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackbar snackbar, TimeProvider time) : IDisposable
+public partial class KeyImportDialog(ISnackbar snackbar, TimeProvider time) : IDisposable
 {
     /// <summary>The file is held in the gateway's memory. The command-line tool takes larger ones.</summary>
     private const long MaxBytes = 32_000_000;
@@ -50,7 +49,8 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
 
     private string Describe(Exception error)
     {
-        var (code, arguments) = FileErrors.CodeOf(error) ?? (error is DecoderFallbackException ? "encoding" : "", []);
+        var (code, arguments) = FileErrors.CodeOf(error)
+            ?? (error.InnerException is DecoderFallbackException ? "encoding" : "", []);
         return Text["KeyImport.Unreadable", _file?.Name, Text.Translation("KeyFile", code, arguments) ?? error.Message];
     }
 
@@ -90,11 +90,11 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
             bytes.Position = 0;
             if (file == _file)
             {
-                _entries = KeyFile.Parse(options.Value.DecodeText(bytes), _foreign = new());
+                _entries = KeyFile.Parse(SavedText.Read(bytes), _foreign = new());
                 Preview();
             }
         }
-        catch (Exception error) when (error is FormatException or DecoderFallbackException or IOException or TimeoutException or InvalidOperationException)
+        catch (Exception error) when (error is FormatException or IOException or TimeoutException or InvalidOperationException)
         {
             _error = Describe(error);
         }

@@ -50,7 +50,7 @@ internal sealed class AnchoringOptions(Uri url, long chainId, byte[] key, TimeSp
     {
         try
         {
-            var text = SavedText.ReadSecret(file);
+            var text = SecretText.ReadSecret(file);
             var digits = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? text[2..] : text;
             if (digits.Length == 64 && digits.All(char.IsAsciiHexDigit) && Number("0" + digits) is { IsZero: false } key && key < Number(CurveOrder))
             {

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Quorate.Client.Coordination;
 using Quorate.Engines.Connections;
 using Quorate.Node;
-using Quorate.Node.Commands;
 using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 

@@ -2,7 +2,9 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Configuration.Json;
 using Microsoft.Extensions.Configuration.Memory;
+using Microsoft.Extensions.FileProviders;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
@@ -12,22 +14,7 @@ internal static class GatewayHostExtensions
     /// <summary>Makes the builder: settings beside the program and in the working directory, quiet logs, the configured listeners.</summary>
     public static WebApplicationBuilder CreateBuilder(string[] args, string? application = null)
     {
-        var local = Path.Combine(Environment.CurrentDirectory, SettingsFile.Name);
-        SettingsFile.Check(local);
-        SettingsFile.Check(Path.Combine(AppContext.BaseDirectory, SettingsFile.Name));
         var builder = CreateFrameworkBuilder(args, application);
-        if (File.Exists(local) && Path.GetFullPath(Environment.CurrentDirectory) != Path.GetFullPath(AppContext.BaseDirectory).TrimEnd('/'))
-        {
-            // Below environment and command line.
-            var sources = builder.Configuration.Sources;
-            sources.Insert(Math.Min(1, sources.Count), new Microsoft.Extensions.Configuration.Json.JsonConfigurationSource
-            {
-                FileProvider = new Microsoft.Extensions.FileProviders.PhysicalFileProvider(Environment.CurrentDirectory),
-                Path = SettingsFile.Name,
-                Optional = true,
-            });
-        }
-
         SettingsCheck.Process(builder.Configuration);
         Secrets.ReadFiles(builder.Configuration);
         builder.Logging.ClearProviders();
@@ -100,20 +87,35 @@ internal static class GatewayHostExtensions
 
     private static WebApplicationBuilder CreateFrameworkBuilder(string[] args, string? application)
     {
+        var local = Path.Combine(Environment.CurrentDirectory, SettingsFile.Name);
+        var besideProgram = Path.Combine(AppContext.BaseDirectory, SettingsFile.Name);
+        SettingsFile.RequireReadable(local);
+        SettingsFile.RequireReadable(besideProgram);
         try
         {
-            return WebApplication.CreateBuilder(new WebApplicationOptions
+            var builder = WebApplication.CreateBuilder(new WebApplicationOptions
             {
                 Args = args,
                 ContentRootPath = AppContext.BaseDirectory,
                 ApplicationName = application ?? "Quorate.Gateway",
             });
+            if (File.Exists(local) && Path.GetFullPath(local) != Path.GetFullPath(besideProgram))
+            {
+                // Below environment and command line.
+                var sources = builder.Configuration.Sources;
+                sources.Insert(Math.Min(1, sources.Count), new JsonConfigurationSource
+                {
+                    FileProvider = new PhysicalFileProvider(Environment.CurrentDirectory),
+                    Path = SettingsFile.Name,
+                    Optional = true,
+                });
+            }
+
+            return builder;
         }
         catch (InvalidDataException error)
         {
-            // A further file beside the program, such as appsettings.Production.json. The message names it.
-            var line = error.GetBaseException() is JsonException { LineNumber: { } number } ? $" Line {number + 1} is not valid JSON." : "";
-            throw new StartupException(error.Message + line);
+            throw SettingsFile.Describe(error);
         }
     }
 }

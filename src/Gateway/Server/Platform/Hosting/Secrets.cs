@@ -43,7 +43,7 @@ internal static class Secrets
             try
             {
                 // Alert channels have their own comments, and their errors name lines.
-                var text = key == AlertChannels ? File.ReadAllText(file).Trim() : SavedText.ReadSecret(file);
+                var text = key == AlertChannels ? File.ReadAllText(file).Trim() : SecretText.ReadSecret(file);
                 configuration[key] = text is { Length: > 0 } secret ? secret : throw new IOException($"'{file}' is empty.");
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

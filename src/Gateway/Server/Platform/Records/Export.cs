@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
+using Quorate.Csv;
 using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Records;
@@ -62,11 +63,10 @@ internal static class Export
         HttpResponse response, string[]? columns, IAsyncEnumerable<JsonElement> rows,
         Func<IReadOnlyList<TimeGap>?>? findGaps)
     {
-        var part = new StringBuilder(columns is null ? "" : string.Join(',', columns) + "\n");
-        await foreach (var row in rows)
+        var part = new StringBuilder(columns is null ? "" : CsvText.Of([columns], "\n"));
+        await foreach (var batch in rows.Chunk(columns is null ? 1 : CsvText.BatchRows))
         {
-            var line = columns is null ? row.GetRawText() : string.Join(',', columns.Select(column => Cell(row, column)));
-            part.Append(line).Append('\n');
+            part.Append(Lines(batch, columns));
             if (part.Length >= PartChars)
             {
                 await SendAsync();
@@ -94,9 +94,16 @@ internal static class Export
                 || name is not ("unreplicated" or "incidentId" or "peak" or "errors" or "payloadsHidden" or "ending" or "evidence")),
     ];
 
-    /// <summary>A text that a spreadsheet would take for a formula gets an apostrophe.</summary>
-    private static string Cell(JsonElement row, string column) =>
-        !row.TryGetProperty(column, out var value) || value.ValueKind == JsonValueKind.Null ? ""
-        : value.ValueKind == JsonValueKind.Number ? value.GetRawText()
-        : $"\"{(value.ToString() is ['=' or '+' or '-' or '@' or '\t' or '\r', ..] ? "'" : "")}{value.ToString().Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    private static string Lines(JsonElement[] rows, string[]? columns)
+    {
+        if (columns is null)
+        {
+            return string.Concat(rows.Select(row => row.GetRawText() + "\n"));
+        }
+
+        return CsvText.Of(rows.Select(row => Array.ConvertAll(columns, column => Cell(row, column))), "\n");
+    }
+
+    private static string? Cell(JsonElement row, string column) =>
+        row.TryGetProperty(column, out var value) && value.ValueKind != JsonValueKind.Null ? value.ToString() : null;
 }

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Reflection;
 using Quorate.Client.Coordination;
-using Quorate.Node.Commands;
 using static Quorate.Gateway.Hosting.NumberUnit;
 
 namespace Quorate.Gateway.Hosting;

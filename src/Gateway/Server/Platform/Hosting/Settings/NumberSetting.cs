@@ -1,5 +1,3 @@
-using Quorate.Node.Commands;
-
 namespace Quorate.Gateway.Hosting;
 
 /// <param name="Name">Completes "must be" in an error.</param>

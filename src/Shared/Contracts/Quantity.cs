@@ -1,10 +1,13 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Node.Commands;
+namespace Quorate.Contracts;
 
-/// <summary>Parses the sizes and durations of settings, such as <c>1GiB</c> and <c>1m30s</c>. Each method returns null for invalid text.</summary>
-public static partial class Quantity
+/// <summary>
+/// Parses the sizes and durations of settings, the CLI and the console, such as <c>1GiB</c> and <c>1m30s</c>.
+/// Each method returns null for invalid text.
+/// </summary>
+internal static partial class Quantity
 {
     private const long Day = 86_400_000;
 
@@ -19,12 +22,18 @@ public static partial class Quantity
 
     public static long? Count(string text) => long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var count) ? count : null;
 
-    /// <summary>Rounds a fraction such as <c>0.1GiB</c> down to whole bytes.</summary>
-    public static long? Bytes(string text) => Count(text) ?? (Sum(text, SizeUnits) is { } bytes ? Whole(decimal.Floor(bytes)) : null);
+    public static long? Bytes(string text) => Count(text) ?? Size(text);
 
     public static long? Milliseconds(string text) => Count(text) ?? Whole(Duration(text));
 
     public static long? Days(string text) => Count(text) ?? Whole(Duration(text) / Day);
+
+    /// <summary>The bytes of a size with a unit. A fraction such as <c>0.1GiB</c> is rounded down.</summary>
+    public static long? Size(string text) => Sum(text, SizeUnits) is { } bytes ? Whole(decimal.Floor(bytes)) : null;
+
+    /// <summary>The milliseconds of a duration. A plain number is in seconds.</summary>
+    public static decimal? DurationOrSeconds(string text) =>
+        Duration(text.All(letter => letter is '.' or ' ' || char.IsAsciiDigit(letter)) ? text + "s" : text);
 
     /// <summary>Two durations in milliseconds. In <c>1-2s</c>, the unit applies to both.</summary>
     public static (int Min, int Max)? MillisecondRange(string text) =>
@@ -34,10 +43,15 @@ public static partial class Quantity
             ? ((int)min, (int)max)
             : null;
 
-    private static decimal? Duration(string text) =>
-        TimeSpan.TryParseExact(text.Trim(), "c", CultureInfo.InvariantCulture, out var span) && text.Count(letter => letter == ':') == 2
+    /// <summary>The milliseconds of a duration with a unit, or of <c>hh:mm:ss</c>.</summary>
+    public static decimal? Duration(string text) =>
+        TimeSpan.TryParseExact(text.Trim(), "c", CultureInfo.InvariantCulture, out var span)
+        && span >= TimeSpan.Zero && text.Count(letter => letter == ':') == 2
             ? (decimal)span.Ticks / TimeSpan.TicksPerMillisecond
             : Sum(text, TimeUnits);
+
+    public static long? Whole(decimal? value) =>
+        value is { } number and <= long.MaxValue && decimal.IsInteger(number) ? (long)number : null;
 
     private static decimal? Sum(string text, Dictionary<string, long> units)
     {
@@ -51,12 +65,10 @@ public static partial class Quantity
         return sum;
     }
 
-    private static long? Whole(decimal? value) => value is { } number and <= long.MaxValue && decimal.IsInteger(number) ? (long)number : null;
-
     private static Dictionary<string, long> Units(params (string Names, long Factor)[] units) =>
         units.SelectMany(unit => unit.Names.Split(' '), (unit, name) => (name, unit.Factor)).ToDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The bounds on digits and terms keep the sum within a decimal.</summary>
-    [GeneratedRegex(@"^\s*((?<number>[0-9]{1,15}(\.[0-9]{1,9})?)\s*(?<unit>[A-Za-z]+)\s*){1,5}$")]
+    [GeneratedRegex(@"^\s*((?<number>[0-9]{1,15}(\.[0-9]{0,20})?|\.[0-9]{1,20})\s*(?<unit>[A-Za-z]+)\s*){1,5}$")]
     private static partial Regex Terms();
 }
