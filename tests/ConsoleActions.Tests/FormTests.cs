@@ -5,7 +5,7 @@ namespace Quorate.ConsoleActions.Tests;
 public sealed class FormTests(OneNode gateway) : ConsoleTest(gateway), IClassFixture<OneNode>
 {
     [Theory]
-    [InlineData("/alerts?view=rules", "rule-add", "rule-name", "rule-seconds", "5m", "300")]
+    [InlineData("/alerts?view=rules", "rule-add", "rule-name", "rule-seconds", "5 parsecs", "5m")]
     [InlineData("/alerts?view=rules", "rule-add", "rule-name", "rule-seconds", "", "0.5")]
     [InlineData("/alerts?view=rules", "rule-add", "rule-name", "rule-seconds", "1,5", "0")]
     [InlineData("/queues/detail?queue={0}", "queue-publish", "publish-dedup", "publish-priority", "2.5", "2")]
@@ -13,7 +13,7 @@ public sealed class FormTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
     [InlineData("/queues/detail?queue={0}", "queue-publish", "publish-dedup", "publish-delay", "1e", "1")]
     [InlineData("/queues/detail?queue={0}", "queue-publish", "publish-dedup", "publish-body", "{", "{}")]
     [InlineData("/queues/detail?queue={0}", "queue-publish", "publish-dedup", "publish-body", "", "1")]
-    [InlineData("/cache", "cache-put-open", "cache-put-key", "cache-put-ttl", "1h", "3600")]
+    [InlineData("/cache", "cache-put-open", "cache-put-key", "cache-put-ttl", "1h30", "1h30m")]
     [InlineData("/cache", "cache-put-open", "cache-put-key", "cache-put-ttl", "9223372036854775807", "")]
     public async Task InvalidField_DisablesItsDialog(
         string page, string button, string name, string field, string invalid, string valid)

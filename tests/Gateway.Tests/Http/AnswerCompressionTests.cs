@@ -28,6 +28,14 @@ public sealed class AnswerCompressionTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    public async Task Scrape_IsCompressed()
+    {
+        using var answer = await _http.GetAsync(Routes.Metrics);
+
+        Assert.Equal(["gzip"], answer.Content.Headers.ContentEncoding);
+    }
+
+    [Fact]
     public async Task Value_ForSomebodyWhoTakesItAsItIs_HasAStrongTag()
     {
         var path = Routes.Key("packed/not");

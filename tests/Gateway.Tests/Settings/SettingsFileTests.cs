@@ -58,7 +58,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("Quorate.Gateway.dll --Approvals:Quorum two", "{}", "Approvals:Quorum must be a whole number")]
     [InlineData("Quorate.Gateway.dll --follow http://127.0.0.1:1 --follower f", """{"a":1 "b":2}""", "appsettings.json'. Line 1, byte 8")]
     [InlineData("Quorate.Gateway.dll --Cluster:Member n1=127.0.0.1:1", "{}", "Did you mean Cluster:Members?")]
-    [InlineData("Quorate.Gateway.dll --follow http://127.0.0.1:1 --Cache:Banana 1", "{}", "Cache:Banana is not a setting")]
+    [InlineData("Quorate.Gateway.dll --follow http://127.0.0.1:1 --Cache:Pear 1", "{}", "Cache:Pear is not a")]
     [InlineData("quorate.dll dev --url http://127.0.0.1:1", "{}", "Did you mean --urls?")]
     [InlineData("quorate.dll dev", """{"Approvals":{"Operation":["deleteQueue"]}}""", "Did you mean Approvals:Operations?")]
     public async Task Program_WithABadSetting_PrintsOneLineAndExitsWith2(string command, string settings, string expected)

@@ -17,7 +17,8 @@ internal static class SettingsFeature
     /// Returns this gateway's effective settings with the source of each value, and the cluster-wide settings. Secret values are omitted. Works without a
     /// quorum.
     /// </summary>
-    private static Microsoft.AspNetCore.Http.HttpResults.Ok<SettingsView> GetSettings(IConfiguration configuration, ClusterClient cluster) =>
+    private static Microsoft.AspNetCore.Http.HttpResults.Ok<SettingsView> GetSettings(
+        IConfiguration configuration, ClusterClient cluster) =>
         TypedResults.Ok(new SettingsView(Version, All(configuration, cluster)));
 
     /// <summary>Secrets without their values.</summary>

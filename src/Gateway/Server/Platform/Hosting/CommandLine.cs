@@ -7,7 +7,7 @@ public static partial class CommandLine
         GatewaySettings.All.Where(setting => setting.Option is not null)
             .ToDictionary(setting => setting.Option!, setting => $"--{setting.Key}", StringComparer.Ordinal);
 
-    /// <summary>Without these, the gateway founds its own cluster. An unset shell variable must not cause that.</summary>
+    /// <summary>An unset shell variable in one of these must not make the gateway found its own cluster.</summary>
     private static readonly Setting?[] ClusterSelectors =
         [GatewaySettings.Members, GatewaySettings.Log, GatewaySettings.Genesis];
 

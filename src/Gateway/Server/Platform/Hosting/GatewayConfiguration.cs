@@ -52,7 +52,8 @@ internal static class GatewayConfiguration
         ProviderConfiguration.Validate(configuration, errors);
         if (errors.Count == 0 && !cluster.IsAllInOne && GatewaySettings.FaultInjectionEnabled.Read(configuration))
         {
-            errors.Add($"{GatewaySettings.FaultInjectionEnabled.Key} requires embedded nodes. The gateway cannot stop external nodes.");
+            errors.Add($"{GatewaySettings.FaultInjectionEnabled.Key} requires embedded nodes. "
+                + "The gateway cannot stop external nodes.");
         }
 
         if (GatewaySettings.Follow.IsSet(configuration))

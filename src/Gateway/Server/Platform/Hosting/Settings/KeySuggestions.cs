@@ -7,7 +7,7 @@ internal static class KeySuggestions
 {
     public const string Product = "quorate";
 
-    /// <summary>An application names its connections freely, so the key that only applications read is omitted.</summary>
+    /// <summary>Omits the key that only applications read, because they name their connections freely.</summary>
     private static readonly string[][] Paths =
     [
         .. from key in GatewaySettings.Keys

@@ -65,7 +65,8 @@ internal static class SettingsCheck
             select $"{setting.Key} has '{url}', but port 0 needs an IP address such as 127.0.0.1.");
     }
 
-    private static bool IsPath(string key) => PathSuffixes.Any(suffix => key.EndsWith(suffix, StringComparison.Ordinal));
+    private static bool IsPath(string key) =>
+        PathSuffixes.Any(suffix => key.EndsWith(suffix, StringComparison.Ordinal));
 
     private static bool IsBindingAddress(string? url)
     {

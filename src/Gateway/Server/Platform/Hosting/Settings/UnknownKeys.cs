@@ -132,7 +132,7 @@ internal static partial class UnknownKeys
     /// <summary>JSON members such as <c>"//"</c> and <c>"_comment"</c>.</summary>
     private static bool IsComment(string key) => key.Split(':').Any(part => part is ['/' or '#' or '$' or '_', ..]);
 
-    /// <summary>Kubernetes sets variables such as <c>GATEWAY__EU_PORT</c> for a service named <c>gateway--eu</c>.</summary>
+    /// <summary>Kubernetes sets <c>GATEWAY__EU_PORT</c> and others for a service named <c>gateway--eu</c>.</summary>
     [GeneratedRegex("_(SERVICE_HOST$|PORT(_|$))")]
     private static partial Regex ServiceLink();
 }
