@@ -26,7 +26,7 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
         await _kafka.ProduceAsync(_topic, 6, age: TimeSpan.FromDays(30));
         await _kafka.ProduceAsync(_topic, 4, value: """{"name": "M\u00fcller"}""");
         await _kafka.CommitAsync(_topic, 3);
-        _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Hosts}?allow={Allow}");
+        _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Hosts}?allow={Allow}&payloads=open");
         await _system.RowAsync<SystemLag>(_kafka.Group, row => row.Behind == 7);
         await _system.AsTeamAsync(_topic, _target);
     }
