@@ -88,8 +88,8 @@ public static partial class CommandLine
 
         Authentication:
           Auth:Mode                       None disables authentication, on loopback only. Default: Tokens
-          Auth:SignInLink                 Print a single-use sign-in link at startup. The link works only at this gateway.
-                                          Default: true
+          Auth:SignInLink                 Print a single-use sign-in link at startup. With true, every reader of the log can
+                                          sign in as admin. Default: Only to a terminal
           Auth:AdminTokenTtl              The gateway revokes a new admin-token when it stops. After a crash, the token expires
                                           within this time. Unset: it is permanent. 3s to 24h.
           Auth:Oidc:Authority             Issuer URL of the OpenID Connect provider.
