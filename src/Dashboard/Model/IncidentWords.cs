@@ -40,7 +40,7 @@ internal static class IncidentWords
         _ => incidents.IsComplete ? null : new(RowSeverities.Unknown, text["Problems.Unknown"]),
     };
 
-    public static bool IsNearby(this IncidentEntry entry) => !entry.IsRelated;
+    public static bool IsNearby(this IncidentEntry entry) => !entry.IsRelated && entry.Relation != IncidentRelations.Incident;
 
     public static string Kind(this Text text, IncidentEntry entry) => text.Word("IncidentEntry", entry.Kind);
 
