@@ -13,6 +13,7 @@ internal static class TimelineFeature
 
     public static IServiceCollection AddTimeline(this IServiceCollection services) => services
         .AddSingleton(provider => ActivatorUtilities.CreateInstance<TimelineStore>(provider, provider.GetRequiredService<ClusterOptions>().DataDirectory))
+        .AddSingleton<ITimeline>(provider => provider.GetRequiredService<TimelineStore>())
         .AddHostedService(provider => provider.GetRequiredService<TimelineStore>())
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Timeline, GetTimeline, ApiProblems.InvalidArgument).WithTags("Cluster").Needs(AccessAreas.Cluster));
 

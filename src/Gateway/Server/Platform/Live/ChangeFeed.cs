@@ -4,7 +4,7 @@ using Quorate.Node.Hosting;
 namespace Quorate.Gateway.Live;
 
 /// <summary>The topics that the features registered, fed from the mirror's changes and from the gateway's own watchers.</summary>
-public sealed partial class ChangeFeed : IDisposable
+public sealed class ChangeFeed : IDisposable
 {
     private const int KeptEvents = 200;
 
@@ -21,7 +21,7 @@ public sealed partial class ChangeFeed : IDisposable
     private bool _hadCaughtUp;
     private volatile ClusterTag _tag = new("", null);
 
-    internal ChangeFeed(
+    public ChangeFeed(
         ClusterClient cluster, IEnumerable<ITopic> topics, IEnumerable<IStateFollower> followers, IEnumerable<NoticeSource> notices, ITimeline timeline)
     {
         (_cluster, _timeline) = (cluster, timeline);

@@ -1,7 +1,7 @@
 namespace Quorate.Gateway.Records;
 
 /// <summary>Stores the notices that the live feed reports.</summary>
-internal interface ITimeline
+public interface ITimeline
 {
     /// <returns>The entry with its id; null if it is already stored.</returns>
     EventView? Add(EventView entry);
