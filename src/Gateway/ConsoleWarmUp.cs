@@ -1,5 +1,5 @@
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway;
 

@@ -1,8 +1,10 @@
 using Quorate.Dashboard;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Approvals;
-using Quorate.Gateway.Audit;
-using Quorate.Gateway.Hosting;
+using Quorate.Server;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Security.Access;
+using Quorate.Server.Security.Approvals;
+using Quorate.Server.Security.Audit;
 
 namespace Quorate.Gateway;
 
@@ -30,7 +32,7 @@ internal static class GatewayApplication
             options.Provider = ProviderConfiguration.AuthorityOf(builder.Configuration, ProviderConfiguration.Oidc)?.Host;
             options.TokenDirectory = GatewayConfiguration.AsksWhoItIs(builder.Configuration) ? GatewayConfiguration.DataDirectory(builder.Configuration) : null;
             options.IsDemo = GatewaySettings.DemoEnabled.Read(builder.Configuration);
-            options.DemoLacksRedis = options.IsDemo && Demo.DemoRedisServer.Find() is null;
+            options.DemoLacksRedis = options.IsDemo && Operations.Demo.DemoRedisServer.Find() is null;
             options.MaxPayloadBytes = (int)GatewaySettings.MaxPayloadBytes.Read(builder.Configuration);
         });
         builder.Services.AddOptions<DashboardOptions>().Configure<RegionsOptions>((options, regions) => options.Regions = regions.AreOff ? [] : [regions.Served[0], .. regions.All.Where(region => region != regions.Served[0])]);

@@ -1,3 +1,8 @@
+using Quorate.Gateway.Backends;
+using Quorate.Gateway.Consortium;
+using Quorate.Gateway.Operations;
+using Quorate.Server;
+
 namespace Quorate.Gateway;
 
 /// <summary>Everything that the gateway offers: the features of the server, and those of each module.</summary>

@@ -1,13 +1,15 @@
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.Options;
-using Quorate.Gateway.Api;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Regions;
+using Quorate.Server;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Api;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway;
 

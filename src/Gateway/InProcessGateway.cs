@@ -1,4 +1,5 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway;
 

@@ -1,8 +1,9 @@
 using Quorate.Gateway;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Kafka.Worker;
 using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
+using Quorate.Server;
+using Quorate.Server.Platform.Hosting;
 
 // Some 350 are open before it serves anybody; ConnectionLimit then counts them.
 const int LeastFiles = 512;

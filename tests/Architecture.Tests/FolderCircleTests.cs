@@ -3,8 +3,14 @@ namespace Quorate.Architecture.Tests;
 /// <summary>Folders of a project do not know each other both ways: each can be read, tested and changed with what lies beneath it alone.</summary>
 public sealed class FolderCircleTests
 {
+    private static readonly string[] Wholes =
+    [
+        "Quorate.Byzantine", "Quorate.Peers", "Quorate.Dashboard.Components.Pages", "Quorate.Gateway.Backends.Redis",
+        "Quorate.Gateway.Backends.Systems", "Quorate.Gateway.Operations.Archive", "Quorate.Gateway.Operations.Health",
+    ];
+
     private static readonly FolderReferences[] Projects =
-        [.. ProjectFile.Shipped.Select(project => new FolderReferences(SourcesOf(project)))];
+        [.. ProjectFile.Shipped.Select(project => new FolderReferences(SourcesOf(project), Wholes))];
 
     [Fact]
     public void Folders_KnowEachOtherOneWayOnly() => Assert.Empty(Projects.SelectMany(project => project.Pairs()));

@@ -9,8 +9,15 @@ internal sealed partial class FolderReferences
     private readonly Dictionary<string, HashSet<string>> _known = new(StringComparer.Ordinal);
 
     /// <param name="sources">Texts of C# files, each with one file-scoped namespace.</param>
-    public FolderReferences(IEnumerable<string> sources)
+    /// <param name="wholes">Namespaces whose subfolders only sort the files of one component.</param>
+    public FolderReferences(IEnumerable<string> sources, params string[] wholes)
     {
+        var subfolder = new Regex($@"\b({string.Join('|', wholes.Select(Regex.Escape))})(\.\w+)+;");
+        if (wholes.Length > 0)
+        {
+            sources = sources.Select(source => subfolder.Replace(source, "$1;"));
+        }
+
         var files = sources.Select(source => (Namespace: NamespaceOf().Match(source).Groups[1].Value, Code: Prose().Replace(source, ""))).Where(file => file.Namespace.Length > 0).ToList();
         foreach (var (folder, code) in files)
         {

@@ -1,4 +1,6 @@
+using Quorate.Byzantine.Storage;
 using Quorate.Node.Storage;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Byzantine.Tests;
 

@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using Quorate.Byzantine.Network;
+using Quorate.Byzantine.Storage;
+using Quorate.Peers.Keys;
 using Quorate.Tendermint.Consensus;
 using Xunit.Abstractions;
 

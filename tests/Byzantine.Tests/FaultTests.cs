@@ -47,7 +47,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         Third.Misbehavior = Misbehavior.LieAboutTime;
         await WriteAsync(Third, count: 8);
 
-        var writers = Quorate.Engines.Links.LogLink.Of(Third.Cluster)!.Writers;
+        var writers = Quorate.Logs.Links.LogLink.Of(Third.Cluster)!.Writers;
         Assert.True(writers.Single(writer => writer.Member == "m3").ClockAheadMs > TimeSpan.MillisecondsPerHour);
         Assert.IsType<CommandResult.LockHeld>(await Third.Cluster.ExecuteAsync(acquire with { Owner = "other" }, WriteOptions.None, CancellationToken.None));
     }

@@ -1,3 +1,7 @@
+using Quorate.Byzantine.Network;
+using Quorate.Byzantine.Storage;
+using Quorate.Peers.Keys;
+
 namespace Quorate.Byzantine.Tests;
 
 [Trait("Category", "Slow")]

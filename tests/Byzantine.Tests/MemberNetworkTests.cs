@@ -1,3 +1,6 @@
+using Quorate.Byzantine.Network;
+using Quorate.Peers.Keys;
+
 namespace Quorate.Byzantine.Tests;
 
 public sealed class MemberNetworkTests

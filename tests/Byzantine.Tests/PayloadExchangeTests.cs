@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using Quorate.Byzantine.Network;
+using Quorate.Peers.Keys;
 using Quorate.Tendermint.Consensus;
 
 namespace Quorate.Byzantine.Tests;

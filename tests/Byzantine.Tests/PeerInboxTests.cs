@@ -1,3 +1,5 @@
+using Quorate.Byzantine.Network;
+
 namespace Quorate.Byzantine.Tests;
 
 public sealed class PeerInboxTests

@@ -1,3 +1,6 @@
+using Quorate.Byzantine.Engine;
+using Quorate.Tendermint.Receipts;
+
 namespace Quorate.Byzantine.Tests;
 
 public sealed class ReceiptTests

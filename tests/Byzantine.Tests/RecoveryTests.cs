@@ -1,3 +1,7 @@
+using Quorate.Byzantine.Storage;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
+
 namespace Quorate.Byzantine.Tests;
 
 [Trait("Category", "Slow")]

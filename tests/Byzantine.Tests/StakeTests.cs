@@ -1,3 +1,4 @@
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Nodes;
 

@@ -1,6 +1,9 @@
 using System.Text.Json;
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine.Nodes;
-using Quorate.Engines.Links;
+using Quorate.Logs.Links;
+using Quorate.Peers.Keys;
+using Quorate.Tendermint.Founding;
 
 [assembly: CollectionBehavior(DisableTestParallelization = true)]
 

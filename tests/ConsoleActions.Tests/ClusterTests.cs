@@ -1,4 +1,4 @@
-using Quorate.Gateway.Cluster;
+using Quorate.Server.Cluster.Gateways;
 
 namespace Quorate.ConsoleActions.Tests;
 

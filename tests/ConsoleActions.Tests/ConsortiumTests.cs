@@ -1,8 +1,8 @@
 using Quorate.Core.Codec;
 using Quorate.Gateway.Tests.Consortium;
-using Quorate.Peers;
-using Quorate.Tendermint;
+using Quorate.Peers.Keys;
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.ConsoleActions.Tests;
 

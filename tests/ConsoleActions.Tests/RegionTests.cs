@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.ConsoleActions.Tests;
 

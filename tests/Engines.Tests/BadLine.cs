@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Quorate.Logs.Logs;
 
 namespace Quorate.Engines.Tests;
 

@@ -1,3 +1,5 @@
+using Quorate.Logs.Connections;
+
 namespace Quorate.Engines.Tests;
 
 public sealed class ConnectionStringTests

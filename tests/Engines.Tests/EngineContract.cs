@@ -1,4 +1,6 @@
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Logs.Links;
+using Quorate.Logs.Logs;
 
 namespace Quorate.Engines.Tests;
 

@@ -1,3 +1,6 @@
+using Quorate.Logs.Connections;
+using Quorate.Logs.Logs;
+
 namespace Quorate.Engines.Tests;
 
 [Trait("Category", "Slow")]

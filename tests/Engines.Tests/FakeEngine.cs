@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Quorate.Logs.Logs;
 using Quorate.Node.Hosting;
 
 namespace Quorate.Engines.Tests;

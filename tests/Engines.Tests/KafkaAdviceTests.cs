@@ -1,3 +1,5 @@
+using Quorate.Logs.Connections;
+
 namespace Quorate.Engines.Tests;
 
 /// <summary>The reasons are shortened errors of librdkafka, recorded at the TLS listeners of Kafka 4.3.1.</summary>

@@ -1,5 +1,5 @@
 using Confluent.Kafka;
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Engines.Tests;
 

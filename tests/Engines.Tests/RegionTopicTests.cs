@@ -1,5 +1,5 @@
 using Quorate.Core.Regions;
-using Quorate.Engines.Regions;
+using Quorate.Logs.Regions;
 using Quorate.Node.Replication.Regions;
 using Quorate.Node.Transport;
 

@@ -8,17 +8,17 @@ using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Engines.Links;
-using Quorate.Engines.Logs;
-using Quorate.Gateway.Api.Input;
-using Quorate.Gateway.Documents;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Kv;
-using Quorate.Gateway.Proposals;
-using Quorate.Gateway.Queues;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Transactions;
+using Quorate.Logs.Links;
+using Quorate.Logs.Logs;
+using Quorate.Server.Platform.Api.Input;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Primitives.Kv;
+using Quorate.Server.Primitives.Proposals;
+using Quorate.Server.Primitives.Queues;
+using Quorate.Server.Primitives.Transactions;
+using Quorate.Server.Replication.Documents;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Fuzz;
 

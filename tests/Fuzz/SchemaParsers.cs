@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.SchemaRegistry;
 
 namespace Quorate.Fuzz;
 
@@ -45,7 +45,7 @@ internal static class SchemaParsers
 
         void Decode(byte[] input)
         {
-            var record = new Gateway.Adapters.RawRecord(0, null, input, []);
+            var record = new Quorate.Gateway.Backends.Adapters.RawRecord(0, null, input, []);
             if (decoder.PrepareAsync("topic", [record]).GetAwaiter().GetResult()(record).Value?.Error is { } error)
             {
                 throw new InvalidDataException(error);

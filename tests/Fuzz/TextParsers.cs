@@ -1,10 +1,8 @@
 using System.Text;
 using Quorate.Client;
 using Quorate.Contracts;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Api;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Logs.Connections;
 using Quorate.Node.Transport;
 
 namespace Quorate.Fuzz;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Quorate.Server;
 
 namespace Quorate.Gateway.Tests;
 

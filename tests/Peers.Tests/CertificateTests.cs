@@ -1,6 +1,8 @@
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Peers.Keys;
+using Quorate.Peers.Wire;
 
 namespace Quorate.Peers.Tests;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Quorate.Peers.Keys;
 
 namespace Quorate.Peers.Tests;
 

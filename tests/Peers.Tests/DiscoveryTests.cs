@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Quorate.Peers.Discovery;
+using Quorate.Peers.Keys;
 
 namespace Quorate.Peers.Tests;
 

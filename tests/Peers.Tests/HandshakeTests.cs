@@ -3,6 +3,8 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Quorate.Peers.Keys;
+using Quorate.Peers.Wire;
 
 namespace Quorate.Peers.Tests;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Quorate.Peers.Wire;
 
 namespace Quorate.Peers.Tests;
 

@@ -1,3 +1,5 @@
+using Quorate.Peers.Keys;
+
 namespace Quorate.Peers.Tests;
 
 public sealed class KeyTests

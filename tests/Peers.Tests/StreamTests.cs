@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
+using Quorate.Peers.Keys;
+using Quorate.Peers.Wire;
 
 namespace Quorate.Peers.Tests;
 

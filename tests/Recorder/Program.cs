@@ -2,11 +2,11 @@
 // Each line of the input is "start NAME CONNECTION_STRING" or "stop NAME".
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Contracts;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Redis;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Recorder;
 
 if (args is not [var folder])

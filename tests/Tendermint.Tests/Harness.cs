@@ -1,3 +1,5 @@
+using Quorate.Tendermint.Founding;
+
 namespace Quorate.Tendermint.Tests;
 
 /// <summary>Nodes with equal weights on a network without latency or loss, for tests that control each step.</summary>

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Anchoring;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Consortium.Anchoring;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Tendermint.Chain;
 
 namespace Quorate.Cli;

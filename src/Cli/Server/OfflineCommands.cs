@@ -1,12 +1,14 @@
 using System.Globalization;
 using System.Text;
 using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Storage;
-using Quorate.Peers;
-using Quorate.Tendermint;
+using Quorate.Peers.Keys;
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Cli;
 

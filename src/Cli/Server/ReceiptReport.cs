@@ -1,8 +1,9 @@
 using System.Globalization;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Gateway.Consortium;
-using Quorate.Tendermint;
+using Quorate.Gateway.Consortium.Governance;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Cli;
 

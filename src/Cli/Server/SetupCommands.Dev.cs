@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Quorate.Gateway;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Kafka.Worker;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Cli;
 

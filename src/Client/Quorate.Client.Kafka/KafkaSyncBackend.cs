@@ -6,8 +6,8 @@ using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Engines.Connections;
-using Quorate.Engines.Links;
+using Quorate.Logs.Connections;
+using Quorate.Logs.Links;
 using Quorate.Node.Access;
 
 namespace Quorate.Client.Kafka;

@@ -1,6 +1,10 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Quorate.Byzantine.Engine;
+using Quorate.Byzantine.Storage;
 using Quorate.Node.Access;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Byzantine;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Quorate.Peers.Keys;
 
 namespace Quorate.Byzantine;
 

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Peers.Keys;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Byzantine;
 

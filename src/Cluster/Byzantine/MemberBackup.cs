@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using Microsoft.Extensions.Logging.Abstractions;
+using Quorate.Byzantine.Storage;
 using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
@@ -7,6 +8,8 @@ using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Blobs;
 using Quorate.Node.Commands;
 using Quorate.Node.Storage;
+using Quorate.Peers.Keys;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Byzantine;
 

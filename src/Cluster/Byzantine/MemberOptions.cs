@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Quorate.Engines.Links;
+using Quorate.Logs.Links;
 
 namespace Quorate.Byzantine;
 

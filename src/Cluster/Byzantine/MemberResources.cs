@@ -1,4 +1,6 @@
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Byzantine;
 

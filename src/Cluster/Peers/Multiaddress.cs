@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Quorate.Peers.Keys;
+using Quorate.Peers.Wire;
 
 namespace Quorate.Peers;
 

@@ -1,3 +1,5 @@
+using Quorate.Peers.Discovery;
+
 namespace Quorate.Peers;
 
 // Exchanges address records. Each side sends a greeting (whether it admits the other, and its network's hash), then its records, then FIN.

@@ -3,6 +3,8 @@ using System.Net;
 using System.Net.Sockets;
 using Quorate.Core.Clocks;
 using Quorate.Node.Transport;
+using Quorate.Peers.Keys;
+using Quorate.Peers.Wire;
 
 namespace Quorate.Peers;
 

@@ -2,6 +2,9 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Quorate.Peers.Discovery;
+using Quorate.Peers.Keys;
+using Quorate.Peers.Wire;
 
 namespace Quorate.Peers;
 

@@ -1,3 +1,6 @@
+using Quorate.Peers.Discovery;
+using Quorate.Peers.Wire;
+
 namespace Quorate.Peers;
 
 public sealed record PeerHostOptions

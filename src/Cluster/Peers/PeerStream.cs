@@ -1,3 +1,6 @@
+using Quorate.Peers.Keys;
+using Quorate.Peers.Wire;
+
 namespace Quorate.Peers;
 
 /// <summary>

@@ -1,14 +1,16 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Browsing;
-using Quorate.Gateway.DataApi;
-using Quorate.Gateway.Etcd;
-using Quorate.Gateway.Kafka;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Redis;
-using Quorate.Gateway.Streaming;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Browsing;
+using Quorate.Gateway.Backends.DataApi;
+using Quorate.Gateway.Backends.Etcd;
+using Quorate.Gateway.Backends.Kafka;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Streaming;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server;
 
-namespace Quorate.Gateway;
+namespace Quorate.Gateway.Backends;
 
 /// <summary>The attached Redis, Kafka and etcd systems.</summary>
 internal sealed class BackendsModule : GatewayModule

@@ -1,9 +1,10 @@
-using Quorate.Gateway.Anchoring;
-using Quorate.Gateway.Consortium;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Procedures;
+using Quorate.Gateway.Consortium.Anchoring;
+using Quorate.Gateway.Consortium.Governance;
+using Quorate.Gateway.Consortium.Procedures;
+using Quorate.Server;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway;
+namespace Quorate.Gateway.Consortium;
 
 /// <summary>Byzantine mode: the members of this process, motions, stake, links and anchoring.</summary>
 internal sealed class ConsortiumModule : GatewayModule

@@ -1,18 +1,19 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Demo;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Demo;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.History;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Gateway.Operations.Rounds;
+using Quorate.Server;
+using Quorate.Server.Cluster.Gateways;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway;
+namespace Quorate.Gateway.Operations;
 
 /// <summary>The archive, health evaluation, alerts, the overview and the demo workload.</summary>
 internal sealed class OperationsModule : GatewayModule

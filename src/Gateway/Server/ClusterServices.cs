@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Quorate.Gateway.Cache;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Primitives.Cache;
 
-namespace Quorate.Gateway;
+namespace Quorate.Server;
 
 internal static class ClusterServices
 {

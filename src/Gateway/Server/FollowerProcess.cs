@@ -1,14 +1,15 @@
-using Quorate.Gateway.Api.Input;
-using Quorate.Gateway.Blobs;
-using Quorate.Gateway.Documents;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Replication;
 using Quorate.Node;
 using Quorate.Node.Replication;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Api.Input;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Blobs;
+using Quorate.Server.Replication.Documents;
+using Quorate.Server.Replication.ReadReplicas;
 
-namespace Quorate.Gateway;
+namespace Quorate.Server;
 
 /// <summary>
 /// A follower as a process of its own: pulls from a gateway, and serves documents and blobs from its copy. Writes

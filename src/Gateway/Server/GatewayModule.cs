@@ -1,6 +1,6 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway;
+namespace Quorate.Server;
 
 /// <summary>An optional part of the gateway. The server calls these methods in order, and hosted services start in the order of their registration.</summary>
 internal abstract class GatewayModule

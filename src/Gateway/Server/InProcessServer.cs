@@ -4,24 +4,25 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Hosting.Internal;
 using Quorate.Client.Coordination;
-using Quorate.Engines.Links;
-using Quorate.Engines.Logs;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Api.Input;
-using Quorate.Gateway.Approvals;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Events;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Kv;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Locks;
-using Quorate.Gateway.Proposals;
-using Quorate.Gateway.Queues;
-using Quorate.Gateway.Sessions;
-using Quorate.Gateway.Workflows;
+using Quorate.Logs.Links;
+using Quorate.Logs.Logs;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Api.Input;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Primitives.Events;
+using Quorate.Server.Primitives.Kv;
+using Quorate.Server.Primitives.Locks;
+using Quorate.Server.Primitives.Proposals;
+using Quorate.Server.Primitives.Queues;
+using Quorate.Server.Primitives.Sessions;
+using Quorate.Server.Primitives.Workflows;
+using Quorate.Server.Security.Access;
+using Quorate.Server.Security.Approvals;
 
-namespace Quorate.Gateway;
+namespace Quorate.Server;
 
 /// <summary>The gateway's API inside an application, which is its only caller: no HTTP port, no sign-in, no console, no archive.</summary>
 /// <remarks>Compiling all routes takes longer than everything else of a start, so those of a feature are compiled when it is first called.</remarks>

@@ -2,16 +2,17 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
-using Quorate.Gateway.Api.Guards;
-using Quorate.Gateway.Api.Input;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Approvals;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Api.Guards;
+using Quorate.Server.Platform.Api.Input;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Regions;
+using Quorate.Server.Security.Approvals;
 
-namespace Quorate.Gateway;
+namespace Quorate.Server;
 
 /// <summary>The REST API.</summary>
 internal static class QuorateApi

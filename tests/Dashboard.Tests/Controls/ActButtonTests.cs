@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Controls;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Kv;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Tests.Hosting;
 

@@ -1,4 +1,15 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Access;
+using Quorate.Dashboard.Components.Pages.Blobs;
+using Quorate.Dashboard.Components.Pages.Cache;
+using Quorate.Dashboard.Components.Pages.Counters;
+using Quorate.Dashboard.Components.Pages.Documents;
+using Quorate.Dashboard.Components.Pages.Events;
+using Quorate.Dashboard.Components.Pages.Kv;
+using Quorate.Dashboard.Components.Pages.Ledger;
+using Quorate.Dashboard.Components.Pages.Limits;
+using Quorate.Dashboard.Components.Pages.Procedures;
+using Quorate.Dashboard.Components.Pages.Queues;
+using Quorate.Dashboard.Components.Pages.Systems;
 using Quorate.Dashboard.Components.Workflows;
 using Quorate.Dashboard.Tests.Fakes;
 

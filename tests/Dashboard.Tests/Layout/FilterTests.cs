@@ -2,7 +2,7 @@ using Bunit.TestDoubles;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Layout;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Elections;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Layout;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Layout;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Conflicts;
+using Quorate.Dashboard.Components.Pages.Locks;
 using Quorate.Dashboard.Components.Systems;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Model;

@@ -1,4 +1,5 @@
 using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Model.Network;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;
 

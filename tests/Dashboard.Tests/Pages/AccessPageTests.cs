@@ -1,4 +1,4 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Access;
 
 namespace Quorate.Dashboard.Tests.Pages;
 

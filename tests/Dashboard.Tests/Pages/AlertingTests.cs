@@ -1,4 +1,4 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Alerts;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;

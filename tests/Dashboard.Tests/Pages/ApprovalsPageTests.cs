@@ -1,5 +1,5 @@
 using Quorate.Dashboard.Components.Layout;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Approvals;
 using Quorate.Dashboard.Components.Workflows;
 using Quorate.Dashboard.Tests.Fakes;
 

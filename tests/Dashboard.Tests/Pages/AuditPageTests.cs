@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
 using Quorate.Dashboard.Components.Controls;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Audit;
 using Quorate.Dashboard.Live;
 
 namespace Quorate.Dashboard.Tests.Pages;

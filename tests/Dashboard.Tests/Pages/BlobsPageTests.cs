@@ -1,5 +1,5 @@
 using Quorate.Dashboard.Components.Layout;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Blobs;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

@@ -1,4 +1,5 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Elections;
+using Quorate.Dashboard.Components.Pages.Locks;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

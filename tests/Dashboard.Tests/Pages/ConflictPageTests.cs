@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Conflicts;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

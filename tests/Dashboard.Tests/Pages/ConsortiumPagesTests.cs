@@ -1,7 +1,11 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Components;
 using Quorate.Dashboard.Components.Layout;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Backups;
+using Quorate.Dashboard.Components.Pages.Consortium;
+using Quorate.Dashboard.Components.Pages.FaultInjection;
+using Quorate.Dashboard.Components.Pages.Leaders;
+using Quorate.Dashboard.Components.Pages.Nodes;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

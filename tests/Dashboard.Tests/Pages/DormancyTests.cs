@@ -1,4 +1,6 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Overview;
+using Quorate.Dashboard.Components.Pages.Replication;
+using Quorate.Dashboard.Components.Pages.Systems;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;

@@ -1,4 +1,5 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Alerts;
+using Quorate.Dashboard.Components.Pages.Changes;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;
 

@@ -1,5 +1,5 @@
 using Quorate.Dashboard.Components.Controls;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Incidents;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;

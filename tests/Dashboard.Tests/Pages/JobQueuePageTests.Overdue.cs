@@ -1,4 +1,5 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Jobs;
+using Quorate.Dashboard.Components.Pages.Queues;
 
 namespace Quorate.Dashboard.Tests.Pages;
 

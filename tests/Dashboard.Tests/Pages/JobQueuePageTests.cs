@@ -1,5 +1,6 @@
 using System.Text.Json;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Jobs;
+using Quorate.Dashboard.Components.Pages.Queues;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Tests.Fakes;
 

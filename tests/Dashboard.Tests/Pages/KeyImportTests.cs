@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Kv;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using AngleSharp.Dom;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Kv;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

@@ -1,4 +1,4 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Ledger;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Tests.Fakes;
 

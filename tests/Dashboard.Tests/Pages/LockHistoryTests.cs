@@ -1,4 +1,4 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Locks;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

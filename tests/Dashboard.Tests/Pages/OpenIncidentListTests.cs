@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Alerts;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Model;
 using static Quorate.Dashboard.Tests.Fakes.IncidentExamples;

@@ -1,4 +1,5 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Jobs;
+using Quorate.Dashboard.Components.Pages.Overview;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Components;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Locks;
+using Quorate.Dashboard.Components.Pages.Queues;
 using Quorate.Dashboard.Components.Past;
 using Quorate.Dashboard.Components.Systems;
 using Quorate.Dashboard.Model;

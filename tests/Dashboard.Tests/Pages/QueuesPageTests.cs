@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Quorate.Dashboard.Components.Layout;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Queues;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

@@ -1,4 +1,4 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Conflicts;
 using Quorate.Dashboard.Components.Workflows;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Quorate.Dashboard.Components.Pages;
-using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Components.Pages.Kafka;
+using Quorate.Dashboard.Model.Records;
 using Quorate.Dashboard.Tests.Fakes;
 using static Quorate.Dashboard.Tests.Fakes.KafkaExamples;
 

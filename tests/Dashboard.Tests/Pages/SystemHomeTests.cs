@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Jobs;
+using Quorate.Dashboard.Components.Pages.Systems;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Components;
 using Quorate.Dashboard.Components.Controls;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.SystemKeys;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;

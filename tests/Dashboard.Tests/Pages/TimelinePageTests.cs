@@ -1,4 +1,4 @@
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Timeline;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;
 

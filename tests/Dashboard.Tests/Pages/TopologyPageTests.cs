@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Nodes;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Tests.Fakes;
 

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Pages.Alerts;
+using Quorate.Dashboard.Components.Pages.Overview;
+using Quorate.Dashboard.Components.Pages.Views;
 using Quorate.Dashboard.Live;
 
 namespace Quorate.Dashboard.Tests.Pages;

@@ -10,10 +10,10 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Quorate.Client;
 using Quorate.Contracts;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

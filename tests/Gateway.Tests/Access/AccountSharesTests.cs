@@ -1,5 +1,5 @@
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
 

@@ -5,9 +5,9 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

@@ -2,8 +2,8 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
 using Quorate.Core.Raft;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
 

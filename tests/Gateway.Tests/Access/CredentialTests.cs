@@ -10,14 +10,14 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Regions;
+using Quorate.Gateway.Operations.Health;
 using Quorate.Node.Commands;
 using Quorate.Node.Replication.Regions;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Regions;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Access;

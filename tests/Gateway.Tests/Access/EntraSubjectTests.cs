@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Access;
 

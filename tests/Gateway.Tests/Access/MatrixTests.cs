@@ -5,9 +5,9 @@ using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.StaticAssets;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Reference;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
 

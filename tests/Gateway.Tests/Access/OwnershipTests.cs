@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Contracts;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
 

@@ -1,8 +1,8 @@
 using System.Security.Claims;
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

@@ -3,9 +3,9 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using Microsoft.IdentityModel.Tokens;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

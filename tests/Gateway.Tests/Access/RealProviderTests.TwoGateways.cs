@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
-using Quorate.Gateway.Access;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
-using Quorate.Gateway.Access;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

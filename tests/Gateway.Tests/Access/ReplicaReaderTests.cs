@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Client;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Replication;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Replication.ReadReplicas;
 
 namespace Quorate.Gateway.Tests.Access;
 

@@ -82,7 +82,7 @@ public sealed class RequestLimitsTests
     {
         await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", $"--Auth:RequestsPerSecond={perSecond}");
         await using var hub = new HubConnectionBuilder()
-            .WithUrl(new Uri(cluster.Address, Routes.Hub), options => options.AccessTokenProvider = () => Task.FromResult(cluster.Service<Gateway.Hosting.OwnToken>().Value)).Build();
+            .WithUrl(new Uri(cluster.Address, Routes.Hub), options => options.AccessTokenProvider = () => Task.FromResult(cluster.Service<Quorate.Server.Platform.Hosting.OwnToken>().Value)).Build();
         await hub.StartAsync();
         using var end = new CancellationTokenSource();
 

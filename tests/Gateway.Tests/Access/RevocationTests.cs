@@ -1,8 +1,8 @@
 using System.Net;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Permissions;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Access;

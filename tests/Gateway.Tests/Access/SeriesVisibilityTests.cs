@@ -1,7 +1,6 @@
-using Quorate.Gateway.Api;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Compatibility.Names;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
 

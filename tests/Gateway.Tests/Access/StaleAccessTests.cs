@@ -1,9 +1,9 @@
 using Quorate.Client;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Compatibility;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Permissions;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Access;

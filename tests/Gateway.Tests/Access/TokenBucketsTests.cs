@@ -1,5 +1,5 @@
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
 

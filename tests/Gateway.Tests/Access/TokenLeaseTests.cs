@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
 

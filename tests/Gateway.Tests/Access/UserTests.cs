@@ -6,10 +6,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 

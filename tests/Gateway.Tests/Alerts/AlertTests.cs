@@ -2,11 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Rounds;
 using Quorate.Gateway.Tests.Archive;
+using Quorate.Server.Platform.Hosting;
 using static Quorate.Gateway.Tests.Archive.HistoryTests;
 
 namespace Quorate.Gateway.Tests.Alerts;

@@ -1,8 +1,8 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Rounds;
 using static Quorate.Gateway.Tests.Archive.HistoryTests;
 
 namespace Quorate.Gateway.Tests.Alerts;

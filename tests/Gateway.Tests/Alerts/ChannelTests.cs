@@ -2,10 +2,10 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

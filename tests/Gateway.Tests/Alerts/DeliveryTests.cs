@@ -2,8 +2,8 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

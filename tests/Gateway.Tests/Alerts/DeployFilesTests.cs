@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Rounds;
+using Quorate.Server.Platform.Hosting;
 using static Quorate.Gateway.Tests.Archive.HistoryTests;
 
 namespace Quorate.Gateway.Tests.Alerts;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 using static Quorate.Contracts.AlertOverrideMatches;
 using static Quorate.Contracts.AlertOverrideStatuses;
 using static Quorate.Contracts.ProblemKinds;

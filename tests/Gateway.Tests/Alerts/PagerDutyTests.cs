@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Notifications;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Health;
 using Quorate.Gateway.Tests.Metrics;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

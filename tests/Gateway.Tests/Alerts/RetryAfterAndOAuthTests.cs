@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Web;
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Server.Platform.Metrics;
 using static Quorate.Gateway.Tests.Archive.HistoryTests;
 
 namespace Quorate.Gateway.Tests.Alerts;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Notifications;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

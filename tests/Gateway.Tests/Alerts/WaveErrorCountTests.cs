@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform;
 
 namespace Quorate.Gateway.Tests.Alerts;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Anchoring;
+using Quorate.Gateway.Consortium.Anchoring;
 using Quorate.Tendermint.Chain;
 
 namespace Quorate.Gateway.Tests.Anchoring;

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Client;
 using Quorate.Gateway.Tests.CliCommands;
-using Quorate.Tendermint;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Gateway.Tests.Anchoring;
 

@@ -4,8 +4,8 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Quorate.Gateway.Anchoring;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Consortium.Anchoring;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Anchoring;
 

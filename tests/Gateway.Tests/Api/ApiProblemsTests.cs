@@ -5,12 +5,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Core.StateMachine;
-using Quorate.Engines.Connections;
-using Quorate.Engines.Links;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Locks;
+using Quorate.Logs.Connections;
+using Quorate.Logs.Links;
 using Quorate.Node.Access;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Primitives.Locks;
 
 namespace Quorate.Gateway.Tests.Api;
 

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Quorate.Gateway.Api;
+using Quorate.Server.Platform.Api;
+using Quorate.Server.Platform.Api.Retries;
 
 namespace Quorate.Gateway.Tests.Api;
 
@@ -115,7 +116,7 @@ public sealed class IdempotencyTests(ClusterFixture cluster)
         var attempts = 0;
 
         await Assert.ThrowsAsync<IOException>(WriteAsync);
-        var refusal = await Assert.ThrowsAsync<Gateway.Api.Problems.RefusedRequestException>(WriteAsync);
+        var refusal = await Assert.ThrowsAsync<Quorate.Server.Platform.Api.Problems.RefusedRequestException>(WriteAsync);
 
         Assert.Equal((ErrorCodes.ResultUnavailable, 1), (refusal.Problem.Kind.Code, attempts));
 

@@ -1,3 +1,5 @@
+using Quorate.Server.Platform;
+
 namespace Quorate.Gateway.Tests.Api;
 
 public sealed class NameSimilarityTests

@@ -5,9 +5,9 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Api.Binding;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Api.Binding;
 
 namespace Quorate.Gateway.Tests.Api;
 

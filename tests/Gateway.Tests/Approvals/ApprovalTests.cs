@@ -10,10 +10,10 @@ using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Approvals;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Security.Approvals;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Approvals;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive;
 using Quorate.Gateway.Tests.Processes;
 using Xunit.Abstractions;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive;
 
 namespace Quorate.Gateway.Tests.Archive;
 

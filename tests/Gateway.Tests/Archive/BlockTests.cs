@@ -1,6 +1,7 @@
 using System.IO.Compression;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

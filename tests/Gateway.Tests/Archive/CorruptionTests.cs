@@ -1,10 +1,12 @@
 using System.IO.Compression;
 using System.Net;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Gateway.Operations.Archive.Sqlite;
 using Quorate.Gateway.Tests.Access;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive.PostgreSql;
 using Quorate.Gateway.Tests.Compatibility;
 using Quorate.Gateway.Tests.Processes;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,12 +1,11 @@
 using System.Text.Json;
-using Quorate.Gateway.Api;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.History;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Api;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Archive;
 
@@ -55,7 +54,7 @@ public sealed class GapTests(Databases databases) : IDisposable
     {
         // With several nodes, an election just before the restart would begin a term that the gateway has not seen yet.
         await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
-        var file = Path.Combine(cluster.Service<Quorate.Gateway.Hosting.ClusterOptions>().DataDirectory, "leaders-seen.json");
+        var file = Path.Combine(cluster.Service<Quorate.Server.Platform.Hosting.ClusterOptions>().DataDirectory, "leaders-seen.json");
         await Eventually.HoldsAsync(() => File.Exists(file));
 
         await cluster.RestartAsync();

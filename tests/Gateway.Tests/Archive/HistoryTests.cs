@@ -2,8 +2,9 @@ using System.Net;
 using System.Text.Json;
 using Npgsql;
 using Quorate.Client;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.PostgreSql;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.Sqlite;
+using Quorate.Gateway.Operations.Upgrades;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,10 +1,10 @@
 using System.Net;
 using Quorate.Client;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Gateway.Operations.History;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

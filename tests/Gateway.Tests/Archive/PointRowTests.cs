@@ -1,4 +1,4 @@
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,6 +1,7 @@
 using Npgsql;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.PostgreSql;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

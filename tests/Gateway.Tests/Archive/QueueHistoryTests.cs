@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.History;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.History;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.History;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

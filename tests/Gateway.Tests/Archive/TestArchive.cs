@@ -1,10 +1,9 @@
 using Microsoft.Data.Sqlite;
 using Npgsql;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.History;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Systems;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Audit;
 

@@ -2,12 +2,12 @@ using System.Net;
 using System.Text.Json;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Api.Binding;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Audit;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
 using Quorate.Gateway.Tests.Archive;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Api.Binding;
+using Quorate.Server.Platform.Records;
+using Quorate.Server.Security.Audit;
 
 namespace Quorate.Gateway.Tests.Audit;
 

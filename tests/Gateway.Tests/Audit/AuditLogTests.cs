@@ -1,6 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Core.Clocks;
-using Quorate.Gateway.Audit;
+using Quorate.Server.Security.Audit;
 
 namespace Quorate.Gateway.Tests.Audit;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Audit;
+using Quorate.Server.Security.Audit;
 
 namespace Quorate.Gateway.Tests.Audit;
 

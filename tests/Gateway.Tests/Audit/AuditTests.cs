@@ -6,9 +6,9 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
 using Quorate.Contracts;
-using Quorate.Gateway.Audit;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Security.Audit;
 
 namespace Quorate.Gateway.Tests.Audit;
 

@@ -1,6 +1,6 @@
 using System.Net;
-using Quorate.Gateway.Audit;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Security.Audit;
 
 namespace Quorate.Gateway.Tests.Audit;
 

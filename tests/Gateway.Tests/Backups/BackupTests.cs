@@ -5,10 +5,10 @@ using Quorate.Cli;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Backups;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
 using Quorate.Node.Commands;
+using Quorate.Server.Replication.Backups;
 
 namespace Quorate.Gateway.Tests.Backups;
 

@@ -1,10 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
-using Quorate.Gateway.Blobs;
-using Quorate.Gateway.Replication;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
 using Quorate.Node.Blobs;
+using Quorate.Server.Replication.Blobs;
 
 namespace Quorate.Gateway.Tests.Blobs;
 

@@ -1,9 +1,9 @@
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Blobs;
 using Quorate.Node.Blobs;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Replication.Blobs;
 
 namespace Quorate.Gateway.Tests.Blobs;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using Quorate.Client;
-using Quorate.Gateway.Blobs;
 using Quorate.Node.Access;
+using Quorate.Server.Replication.Blobs;
 
 namespace Quorate.Gateway.Tests.Blobs;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Cache;
+using Quorate.Server.Primitives.Cache;
 using Xunit.Abstractions;
 
 namespace Quorate.Gateway.Tests.Cache;

@@ -1,7 +1,7 @@
 using System.Net;
 using Quorate.Core.StateMachine.Cache;
-using Quorate.Gateway.Cache;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Primitives.Cache;
 
 namespace Quorate.Gateway.Tests.Cache;
 

@@ -3,11 +3,11 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Quorate.Cli;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Tests.RedisData;
 using Quorate.Gateway.Tests.Systems;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.CliCommands;
 

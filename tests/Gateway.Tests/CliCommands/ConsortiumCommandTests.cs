@@ -1,12 +1,12 @@
 using System.Text.RegularExpressions;
-using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Api;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Consortium;
-using Quorate.Peers;
-using Quorate.Tendermint;
-using IConsortium = Quorate.Gateway.Api.IConsortium;
+using Quorate.Peers.Keys;
+using Quorate.Server.Platform.Api;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Tendermint.Founding;
+using IConsortium = Quorate.Server.Platform.Api.IConsortium;
 
 namespace Quorate.Gateway.Tests.CliCommands;
 

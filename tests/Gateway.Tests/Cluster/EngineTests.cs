@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Cluster;
 

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Access;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Replication;
+using Quorate.Server.Cluster.Gateways;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.ReadReplicas;
+using Quorate.Server.Security.Access;
 
 namespace Quorate.Gateway.Tests.Cluster;
 

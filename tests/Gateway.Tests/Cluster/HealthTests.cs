@@ -3,10 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Quotas;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
 
 namespace Quorate.Gateway.Tests.Cluster;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Quorate.Gateway.Cluster;
+using Quorate.Server.Cluster.Nodes;
 
 namespace Quorate.Gateway.Tests.Cluster;
 

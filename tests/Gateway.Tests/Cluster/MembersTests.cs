@@ -1,10 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Core.Raft;
-using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
 using Quorate.Node.Hosting;
+using Quorate.Server.Cluster.Nodes;
 
 namespace Quorate.Gateway.Tests.Cluster;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Cluster;
+using Quorate.Server.Cluster.Nodes;
 
 namespace Quorate.Gateway.Tests.Cluster;
 

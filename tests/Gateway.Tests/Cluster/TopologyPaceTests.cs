@@ -1,5 +1,5 @@
-using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Tests.Incidents;
+using Quorate.Server.Cluster.Nodes;
 
 namespace Quorate.Gateway.Tests.Cluster;
 

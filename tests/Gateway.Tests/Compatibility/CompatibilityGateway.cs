@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 

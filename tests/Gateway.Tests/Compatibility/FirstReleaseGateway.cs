@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 

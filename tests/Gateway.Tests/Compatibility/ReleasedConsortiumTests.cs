@@ -2,8 +2,8 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Cluster;
 using Quorate.Node.Access;
+using Quorate.Server.Cluster.Nodes;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 

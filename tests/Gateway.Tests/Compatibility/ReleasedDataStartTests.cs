@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Tests.Access;
 using Quorate.Node.Tests.Golden;
 using static Quorate.Gateway.Tests.Compatibility.ReleasedDataTests;

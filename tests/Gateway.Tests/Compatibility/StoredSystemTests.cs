@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.DataProtection;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Tests.Systems;
 using Quorate.Node.Access;
 

@@ -4,7 +4,7 @@ using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Gateway.Tests.Procedures;
-using Quorate.Peers;
+using Quorate.Peers.Keys;
 
 namespace Quorate.Gateway.Tests.Consortium;
 
@@ -133,7 +133,7 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
     {
         await using var gateway = await ClusterFixture.StartAsync("--Deployment:Mode=P2P", "--FaultInjection:Enabled=true", "--Auth:Mode=Tokens");
         using var newcomer = PeerKey.Generate();
-        var (api, consortium) = (gateway.Api, gateway.Service<Quorate.Gateway.Api.IConsortium>());
+        var (api, consortium) = (gateway.Api, gateway.Service<Quorate.Server.Platform.Api.IConsortium>());
         await consortium.ClusterOf("m4")!.ExecuteAsync(new LedgerAccountPut("left", null, null), new(), default);
         await Eventually.HoldsAsync(() => consortium.View.Members.All(member => member.IsHealthy));
         var vote = Routes.Motion((await ProposeAsync(new { remove = "m3" })).Ok()["id"].GetInt64()) + "/vote";

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Peers;
+using Quorate.Peers.Keys;
 
 namespace Quorate.Gateway.Tests.Consortium;
 

@@ -1,9 +1,10 @@
 using System.Net;
 using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Engines.Links;
-using Quorate.Gateway.Cluster;
-using Quorate.Tendermint;
+using Quorate.Logs.Links;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Gateway.Tests.Consortium;
 

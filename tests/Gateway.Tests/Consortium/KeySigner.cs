@@ -1,4 +1,4 @@
-using Quorate.Peers;
+using Quorate.Peers.Keys;
 using Quorate.Tendermint.Chain;
 
 namespace Quorate.Gateway.Tests.Consortium;

@@ -1,6 +1,6 @@
 using System.Net;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Processes;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Consortium;
 

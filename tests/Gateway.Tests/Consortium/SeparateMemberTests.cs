@@ -7,12 +7,13 @@ using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Timeline;
 using Quorate.Node.Access;
-using Quorate.Peers;
-using Quorate.Tendermint;
+using Quorate.Peers.Keys;
+using Quorate.Server.Cluster.Timeline;
+using Quorate.Server.Platform.Permissions;
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Gateway.Tests.Consortium;
 

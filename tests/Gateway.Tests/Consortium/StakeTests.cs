@@ -1,13 +1,13 @@
 using System.Net;
 using System.Text.Json;
-using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Client;
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Gateway.Hosting;
-using Quorate.Peers;
-using Quorate.Tendermint;
+using Quorate.Peers.Keys;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Gateway.Tests.Consortium;
 

@@ -1,10 +1,11 @@
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.CliCommands;
-using Quorate.Peers;
-using Quorate.Tendermint;
+using Quorate.Peers.Keys;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Gateway.Tests.Consortium;
 

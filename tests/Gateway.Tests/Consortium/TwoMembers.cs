@@ -1,7 +1,7 @@
-using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Tendermint;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Gateway.Tests.Consortium;
 

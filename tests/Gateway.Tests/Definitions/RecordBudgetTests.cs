@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Definitions;
 

@@ -3,8 +3,8 @@ using System.Text.Json;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
-using Quorate.Gateway.CollectionChanges;
 using Quorate.Node.Hosting;
+using Quorate.Server.Replication.CollectionChanges;
 
 namespace Quorate.Gateway.Tests.Documents;
 

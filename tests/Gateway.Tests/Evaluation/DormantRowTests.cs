@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.CliCommands;
 using Quorate.Gateway.Tests.Systems;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Evaluation;
 

@@ -155,7 +155,7 @@ public sealed class ElectionRowTests
     [InlineData("billing/scheduler", false)]
     public void SavedView_SelectsElectionsByPrefix(string name, bool isSelected)
     {
-        var view = new Gateway.Views.ViewScope(new("team", [], [], ["orders/"]));
+        var view = new Operations.Views.ViewScope(new("team", [], [], ["orders/"]));
         var row =
             SystemLeader.Of(name, "election", "w1", [], 0) with { System = SystemView.Own, Election = new([], 0) };
 

@@ -2,12 +2,11 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Evaluation;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 using Xunit.Sdk;
 
 namespace Quorate.Gateway.Tests.Evaluation;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Workflows;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Server.Primitives.Workflows;
 
 namespace Quorate.Gateway.Tests.Health;
 

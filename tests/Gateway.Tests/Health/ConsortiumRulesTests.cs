@@ -1,5 +1,6 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Own;
+using Quorate.Gateway.Backends.Own;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 
 namespace Quorate.Gateway.Tests.Health;
 

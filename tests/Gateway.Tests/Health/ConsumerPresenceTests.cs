@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Health;
 

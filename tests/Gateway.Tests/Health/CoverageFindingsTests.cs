@@ -1,7 +1,8 @@
 using System.Text.Json;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Health;

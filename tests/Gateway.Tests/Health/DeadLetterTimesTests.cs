@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health.Recency;
 
 namespace Quorate.Gateway.Tests.Health;
 

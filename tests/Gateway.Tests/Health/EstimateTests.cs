@@ -1,5 +1,6 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Overview;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Gateway.Operations.Overview;
 
 namespace Quorate.Gateway.Tests.Health;
 

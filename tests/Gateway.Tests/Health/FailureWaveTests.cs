@@ -1,5 +1,5 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Health;
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health.Recency;
 
 namespace Quorate.Gateway.Tests.Health;
 

@@ -1,11 +1,12 @@
 using Quorate.Core.Clocks;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Health;
 

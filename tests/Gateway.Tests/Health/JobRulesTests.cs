@@ -1,9 +1,10 @@
 using System.Text.Json;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 using Quorate.Gateway.Tests.Systems;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Health;
 

@@ -3,10 +3,10 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Health;
 

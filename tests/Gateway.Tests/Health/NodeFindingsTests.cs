@@ -1,4 +1,4 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 using Quorate.Gateway.Tests.Incidents;
 
 namespace Quorate.Gateway.Tests.Health;

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Server.Platform.Metrics;
 using static Quorate.Contracts.AlertOverrideMatches;
 using static Quorate.Contracts.ProblemKinds;
 using static Quorate.Gateway.Tests.Health.UnknownRuleTests;

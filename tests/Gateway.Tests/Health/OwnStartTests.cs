@@ -1,8 +1,9 @@
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 using Quorate.Gateway.Tests.Incidents;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Health;
 

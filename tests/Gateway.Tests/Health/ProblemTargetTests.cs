@@ -1,4 +1,4 @@
-using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Operations.Evaluation;
 
 namespace Quorate.Gateway.Tests.Health;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
-using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Operations.Rounds;
 using Quorate.Gateway.Tests.Access;
 using Quorate.Node.Access;
 using static Quorate.Gateway.Tests.Archive.HistoryTests;

@@ -1,7 +1,10 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Gateway.Operations.Overview;
 using Quorate.Gateway.Tests.Incidents;
 
 namespace Quorate.Gateway.Tests.Health;

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 
 namespace Quorate.Gateway.Tests.Health;
 

@@ -1,7 +1,10 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 using Quorate.Gateway.Tests.Systems;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Health;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -3,7 +3,7 @@ using System.ComponentModel;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Quorate.Client;
-using Quorate.Gateway.Http;
+using Quorate.Server.Platform.Http;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -8,13 +8,13 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Replication;
 using Quorate.Node;
 using Quorate.Node.Access;
 using Quorate.Node.Replication;
 using Quorate.Node.Tests.Access;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.ReadReplicas;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

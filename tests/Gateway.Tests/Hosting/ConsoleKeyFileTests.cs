@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 using Microsoft.Extensions.Logging.Abstractions;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

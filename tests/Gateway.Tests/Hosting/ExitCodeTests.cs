@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
-using Quorate.Gateway.Hosting;
+using Quorate.Server;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

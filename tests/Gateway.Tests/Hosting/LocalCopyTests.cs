@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

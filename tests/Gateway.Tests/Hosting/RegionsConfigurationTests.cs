@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

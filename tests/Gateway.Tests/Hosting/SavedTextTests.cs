@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
+using Quorate.Server;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -1,6 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Core.Raft;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Client;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Http;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Http;
 
 namespace Quorate.Gateway.Tests.Http;
 

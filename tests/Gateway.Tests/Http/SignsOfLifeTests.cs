@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Quorate.Gateway.Http;
+using Quorate.Server.Platform.Http;
 
 namespace Quorate.Gateway.Tests.Http;
 

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Server.Cluster.Timeline;
+using Quorate.Server.Platform.Hosting;
 using static Quorate.Contracts.ProblemKinds;
 
 namespace Quorate.Gateway.Tests.Incidents;

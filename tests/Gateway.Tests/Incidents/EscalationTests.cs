@@ -1,4 +1,4 @@
-using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Operations.Alerts;
 using static Quorate.Contracts.ProblemKinds;
 using static Quorate.Contracts.SystemCauses;
 

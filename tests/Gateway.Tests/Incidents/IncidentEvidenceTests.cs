@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

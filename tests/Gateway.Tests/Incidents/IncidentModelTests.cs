@@ -1,4 +1,4 @@
-using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Operations.Incidents;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
 using static Quorate.Contracts.ProblemKinds;
 
 namespace Quorate.Gateway.Tests.Incidents;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Operations.Incidents;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -4,11 +4,11 @@ using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Logging;
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Views;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

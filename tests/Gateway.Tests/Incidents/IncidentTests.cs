@@ -3,12 +3,11 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Quorate.Client;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Rounds;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

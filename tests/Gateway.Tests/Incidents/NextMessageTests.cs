@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Rounds;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Rounds;
+using Quorate.Gateway.Operations.Upgrades;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

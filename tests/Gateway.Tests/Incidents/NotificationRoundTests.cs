@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
 using static Quorate.Contracts.ProblemKinds;
 
 namespace Quorate.Gateway.Tests.Incidents;

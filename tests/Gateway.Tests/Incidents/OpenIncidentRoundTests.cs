@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Api.Binding;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Api.Binding;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -1,4 +1,6 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Rules;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -91,7 +91,7 @@ public sealed class RealWaveTests : IAsyncLifetime
         await SentAsync(ProblemKinds.DeadLetters, 1);
 
         // A wave has this time to reach its pace.
-        var settled = first.Problem.Failures!.LastAt.AddSeconds(Quorate.Gateway.Health.FailureSurge.Settling + 1);
+        var settled = first.Problem.Failures!.LastAt.AddSeconds(Operations.Health.Recency.FailureSurge.Settling + 1);
         await Eventually.HoldsAsync(() => DateTimeOffset.UtcNow > settled);
         await FailBothAsync(40, "Card declined.");
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Upgrades;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Incidents;
 using static Quorate.Contracts.ProblemKinds;
 using static Quorate.Contracts.SystemActions;
 

@@ -2,13 +2,13 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Rounds;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Rounds;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

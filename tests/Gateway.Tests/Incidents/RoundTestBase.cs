@@ -1,4 +1,4 @@
-using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Operations.Alerts;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

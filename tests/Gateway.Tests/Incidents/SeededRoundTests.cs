@@ -1,7 +1,7 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Server.Platform.Hosting;
 using Xunit.Abstractions;
 
 namespace Quorate.Gateway.Tests.Incidents;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Quorate.Client;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
 using Quorate.Gateway.Tests.Archive;
 
 namespace Quorate.Gateway.Tests.Incidents;

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Redis;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -1,5 +1,6 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Incidents;

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 using static Quorate.Contracts.ProblemKinds;
 
 namespace Quorate.Gateway.Tests.Incidents;

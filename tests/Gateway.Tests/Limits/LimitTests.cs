@@ -1,7 +1,7 @@
 using System.Net;
 using Quorate.Client;
-using Quorate.Gateway.Limits;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Primitives.Limits;
 
 namespace Quorate.Gateway.Tests.Limits;
 

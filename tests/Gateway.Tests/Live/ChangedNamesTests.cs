@@ -1,4 +1,4 @@
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
 namespace Quorate.Gateway.Tests.Live;
 

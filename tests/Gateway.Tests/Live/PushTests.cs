@@ -6,9 +6,9 @@ using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.Options;
 using Quorate.Client;
-using Quorate.Gateway.Api;
-using Quorate.Gateway.Http;
 using Quorate.Gateway.Tests.Access;
+using Quorate.Server.Platform.Api;
+using Quorate.Server.Platform.Http;
 
 namespace Quorate.Gateway.Tests.Live;
 

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Live;
 

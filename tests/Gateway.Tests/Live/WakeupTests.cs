@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Gateway.Live;
 using Quorate.Node.Access;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Live;
 
 namespace Quorate.Gateway.Tests.Live;
 

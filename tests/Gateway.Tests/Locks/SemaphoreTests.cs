@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
-using Quorate.Gateway.Api.Binding;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Api.Binding;
 
 namespace Quorate.Gateway.Tests.Locks;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Metrics;
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Metrics;
 

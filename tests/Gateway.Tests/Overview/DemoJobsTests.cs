@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Quorate.Client;
-using Quorate.Gateway.Demo;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Demo;
 using Quorate.Gateway.Tests.Archive;
 
 namespace Quorate.Gateway.Tests.Overview;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Quorate.Client;
-using Quorate.Gateway.Demo;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Demo;
 
 namespace Quorate.Gateway.Tests.Overview;
 

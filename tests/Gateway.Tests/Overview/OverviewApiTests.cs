@@ -57,6 +57,6 @@ public sealed class OverviewApiTests
         await Eventually.HoldsAsync(async () => await client.GetOverviewAsync(SystemView.Own) is
             { Topology.Up: 2, Leaders: { Led: > 2, Elections.Total: > 0 }, Locks.Held: > 0, Queues.Depth: > 0, Conflicts.Open: > 0, Lag: { Readers: 5, WorstSeconds: > 0 } });
         await Eventually.HoldsAsync(() => cluster.Cluster.Peek(state => state.Workflows.Count(Core.StateMachine.Workflows.RunStatus.Completed)) > 0);
-        Assert.Equal(0, cluster.Service<Gateway.Replication.EmbeddedFollowers>().Failures);
+        Assert.Equal(0, cluster.Service<Quorate.Server.Replication.ReadReplicas.EmbeddedFollowers>().Failures);
     }
 }

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Overview;
 
@@ -64,7 +64,7 @@ public sealed class OverviewReadingTests
     {
         var cart = new SystemConflict("carts/1", "document", SystemStates.Conflict, ["eu", "us"]) { System = SystemView.Own, Region = "eu" };
         var all = new HealthProblem(ProblemKinds.ConflictsOpen, ProblemSeverities.Info, "eu", Now, 2, null, "2 conflicts", "");
-        var view = new Gateway.Views.ViewScope(new("team", [], [], [prefix]));
+        var view = new Operations.Views.ViewScope(new("team", [], [], [prefix]));
 
         var overview = Reading([cart, cart with { Name = "stock/1" }], problems: [all]).Within(view, [])
             .ViewFor(Rights.All, Everything with { View = view });

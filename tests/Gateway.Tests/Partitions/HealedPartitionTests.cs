@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Tests.Processes;
-using Quorate.Tendermint;
+using Quorate.Tendermint.Founding;
 using Xunit.Abstractions;
 
 namespace Quorate.Gateway.Tests.Partitions;

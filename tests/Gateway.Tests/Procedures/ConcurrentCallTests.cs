@@ -1,9 +1,9 @@
 using System.Net;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Procedures;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Procedures;
 using static Quorate.Gateway.Tests.Procedures.ProcedureApi;
 
 namespace Quorate.Gateway.Tests.Procedures;

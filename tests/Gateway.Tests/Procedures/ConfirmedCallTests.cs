@@ -8,10 +8,12 @@ using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Procedures;
+using Quorate.Gateway.Consortium.Procedures;
 using Quorate.Node.Access;
-using IConsortium = Quorate.Gateway.Api.IConsortium;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Procedures;
+using IConsortium = Quorate.Server.Platform.Api.IConsortium;
 
 namespace Quorate.Gateway.Tests.Procedures;
 

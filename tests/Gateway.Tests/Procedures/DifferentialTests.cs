@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Quorate.Core.StateMachine.Procedures;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Procedures;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Procedures;
 
 namespace Quorate.Gateway.Tests.Procedures;
 

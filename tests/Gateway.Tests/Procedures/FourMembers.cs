@@ -1,7 +1,7 @@
 using System.Net;
 using Quorate.Core.StateMachine;
 using Quorate.Node.Access;
-using IConsortium = Quorate.Gateway.Api.IConsortium;
+using IConsortium = Quorate.Server.Platform.Api.IConsortium;
 
 namespace Quorate.Gateway.Tests.Procedures;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using Quorate.Core.StateMachine.Procedures;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Procedures;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Procedures;
 
 namespace Quorate.Gateway.Tests.Procedures;
 

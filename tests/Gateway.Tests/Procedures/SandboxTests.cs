@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Quorate.Gateway.Procedures;
+using Quorate.Server.Primitives.Procedures;
 
 namespace Quorate.Gateway.Tests.Procedures;
 

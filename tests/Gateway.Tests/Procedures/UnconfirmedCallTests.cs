@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Hosting;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
-using Quorate.Gateway.Procedures;
+using Quorate.Gateway.Consortium.Procedures;
 
 namespace Quorate.Gateway.Tests.Procedures;
 

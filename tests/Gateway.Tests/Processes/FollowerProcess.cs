@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Quorate.Gateway.Replication;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server;
 
 namespace Quorate.Gateway.Tests.Processes;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Replication;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server;
 
 namespace Quorate.Gateway.Tests.Processes;
 

@@ -1,5 +1,5 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Queues;
+using Quorate.Server.Primitives.Queues;
 
 namespace Quorate.Gateway.Tests.Queues;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Quorate.Client;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Data;
 
 namespace Quorate.Gateway.Tests.RedisData;
 

@@ -1,6 +1,6 @@
 using System.Net;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Streaming;
+using Quorate.Gateway.Backends.Streaming;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.RedisData;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
-using Quorate.Gateway.Streaming;
+using Quorate.Gateway.Backends.Streaming;
 
 namespace Quorate.Gateway.Tests.RedisData;
 

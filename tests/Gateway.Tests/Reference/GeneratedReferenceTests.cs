@@ -3,9 +3,9 @@ using System.Reflection;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Microsoft.Extensions.Logging;
-using Quorate.Gateway.Api.Problems;
 using Quorate.Gateway.Tests.Compatibility.Names;
 using Quorate.Node.Commands;
+using Quorate.Server.Platform.Api.Problems;
 using static Quorate.Gateway.Tests.Reference.GeneratedFile;
 
 namespace Quorate.Gateway.Tests.Reference;

@@ -4,11 +4,11 @@ using Quorate.Client;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Blobs;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
 using Quorate.Node.Blobs;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.Blobs;
 
 namespace Quorate.Gateway.Tests.Regions;
 

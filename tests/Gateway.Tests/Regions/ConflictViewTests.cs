@@ -3,7 +3,7 @@ using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions;
 

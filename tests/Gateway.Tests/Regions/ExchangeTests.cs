@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Regions;
 

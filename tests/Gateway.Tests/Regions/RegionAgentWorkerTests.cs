@@ -1,8 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using Quorate.Gateway.Regions;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions;
 

@@ -7,10 +7,10 @@ using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Regions;
 using Quorate.Node.Commands;
 using Quorate.Node.Replication.Regions;
 using Quorate.Node.Transport;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions;
 

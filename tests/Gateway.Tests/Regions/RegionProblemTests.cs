@@ -1,5 +1,5 @@
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Regions;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Regions;
 

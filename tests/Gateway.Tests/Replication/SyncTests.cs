@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Replication;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Replication;
@@ -62,7 +61,7 @@ public sealed class SyncTests
         var after = await client.GetSyncStatusAsync();
         var status = Assert.Single(after.Followers);
         var restarted = cluster.Cluster.Peek(
-            state => new Gateway.Replication.ReplicaAges().Of(state.Sync, "far", 0, after.At));
+            state => new Quorate.Server.Replication.ReadReplicas.ReplicaAges().Of(state.Sync, "far", 0, after.At));
         var lines = (await cluster.Api.GetAsync($"{Routes.SyncSnapshot}?follower=far")).Ok().Text.TrimEnd().Split('\n').Select(line => JsonElement.Parse(line)).ToList();
 
         Assert.Equal(21, refused["lastSequence"].GetInt32());

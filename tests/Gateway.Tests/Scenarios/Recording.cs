@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Recorder;
 
 namespace Quorate.Gateway.Tests.Scenarios;

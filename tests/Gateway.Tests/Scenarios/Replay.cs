@@ -1,5 +1,6 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Rules;
 using Quorate.Gateway.Tests.Incidents;
 
 namespace Quorate.Gateway.Tests.Scenarios;

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
 namespace Quorate.Gateway.Tests.SchemaRegistry;
 

@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.SchemaRegistry;
 using Quorate.Gateway.Tests.Alerts;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Gateway.Tests.SchemaRegistry;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.SchemaRegistry;
 
 namespace Quorate.Gateway.Tests.SchemaRegistry;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.SchemaRegistry;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Gateway.Tests.SchemaRegistry;
 

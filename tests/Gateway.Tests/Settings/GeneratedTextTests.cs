@@ -2,7 +2,8 @@ using System.ComponentModel;
 using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 using static Quorate.Gateway.Tests.Reference.GeneratedFile;
 
 namespace Quorate.Gateway.Tests.Settings;

@@ -3,9 +3,10 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Client.Coordination;
-using Quorate.Gateway.Approvals;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Security.Approvals;
 
 namespace Quorate.Gateway.Tests.Settings;
 

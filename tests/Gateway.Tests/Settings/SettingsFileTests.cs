@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Text;
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
 namespace Quorate.Gateway.Tests.Settings;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Settings;
 using Quorate.Node.Access;
+using Quorate.Server.Cluster.Settings;
 
 namespace Quorate.Gateway.Tests.Settings;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 using static Quorate.Gateway.Tests.Settings.SettingValueTests;
 
 namespace Quorate.Gateway.Tests.Settings;
@@ -33,7 +34,7 @@ public sealed class UnknownKeyTests
     }
 
     [Theory]
-    [InlineData("Cluster.Members")]
+    [InlineData("Quorate.Server.Cluster.Nodes.Members")]
     [InlineData("FaultInjection")]
     [InlineData("Systems")]
     [InlineData("Auth:Groups")]

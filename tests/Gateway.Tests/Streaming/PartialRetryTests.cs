@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Streaming;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Streaming;
 
 namespace Quorate.Gateway.Tests.Streaming;
 

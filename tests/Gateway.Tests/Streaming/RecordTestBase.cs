@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Confluent.Kafka;
 using Quorate.Client;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 
 namespace Quorate.Gateway.Tests.Streaming;
 

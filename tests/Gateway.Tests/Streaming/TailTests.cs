@@ -1,8 +1,8 @@
 using System.Net;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Streaming;
+using Quorate.Gateway.Backends.Streaming;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Streaming;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Tests.CliCommands;
 
 namespace Quorate.Gateway.Tests.Streaming;

@@ -1,7 +1,7 @@
 using System.Reflection;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Safeguards;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Safeguards;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Systems;
 
@@ -111,7 +111,7 @@ public sealed class BacklogAgeTests(GuardedFixture gateways) : IDisposable
             await gateways.Admin.DeleteAlertRuleAsync(system.Name);
         }
 
-        Gateway.Health.Verdict? Found() => gateways.Plain.Service<Gateway.Health.HealthMonitor>().Verdicts
+        Operations.Health.Verdict? Found() => gateways.Plain.Service<Operations.Health.HealthMonitor>().Verdicts
             .FirstOrDefault(verdict => verdict.Rule == system.Name);
     }
 

@@ -1,4 +1,5 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 
 namespace Quorate.Gateway.Tests.Systems;
 

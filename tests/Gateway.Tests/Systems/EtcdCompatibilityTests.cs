@@ -2,6 +2,7 @@ using Etcdserverpb;
 using Quorate.Client;
 using Quorate.Engines.Connections;
 using Quorate.Engines.Logs;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,6 +1,6 @@
 using Etcdserverpb;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Etcd;
+using Quorate.Gateway.Backends.Etcd;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,5 +1,6 @@
 using Etcdserverpb;
 using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,7 +1,7 @@
 using Quorate.Client;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health;
 
 namespace Quorate.Gateway.Tests.Systems;
 

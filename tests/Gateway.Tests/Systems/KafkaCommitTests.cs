@@ -1,4 +1,4 @@
-using Quorate.Gateway.Streaming;
+using Quorate.Gateway.Backends.Streaming;
 
 namespace Quorate.Gateway.Tests.Systems;
 
@@ -138,14 +138,14 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
         _stub.Groups["g"] = new(0);
         _stub.Commits[Commit] = 1;
 
-        var group = await _system.Watch.Attached.Get<Adapters.ITopicCatalog>().DescribeGroupAsync("g", polled: []);
+        var group = await _system.Watch.Attached.Get<Backends.Adapters.ITopicCatalog>().DescribeGroupAsync("g", polled: []);
 
         Assert.Equal(SystemFacets.Lag, Assert.Single(group!.Gaps).Request);
     }
 
     private async Task AgeRenewalAsync()
     {
-        var layout = await _system.Watch.Attached.Get<Adapters.IRecordLog>().DescribeAsync("orders");
+        var layout = await _system.Watch.Attached.Get<Backends.Adapters.IRecordLog>().DescribeAsync("orders");
         var leases = new PartitionLeases(gateways.Plain.Cluster, new EarlierClock(), _system.Name, "orders", "g");
         await leases.EndRenewalAsync("", layout!.LogId, []);
     }

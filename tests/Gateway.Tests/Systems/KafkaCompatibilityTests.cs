@@ -1,11 +1,11 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Client;
-using Quorate.Engines.Connections;
 using Quorate.Engines.Logs;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Api.Problems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -72,7 +72,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         (_kafka.Groups["new"], _kafka.Commits[("new", "orders", 0)]) = (new(1, IsNewProtocol: true), 0);
         _kafka.Grant(DocumentedPermissions.Systems, Monitor, View);
         _kafka.HangsOnNewGroups = true;
-        await using var watch = gateways.Plain.Service<Gateway.Systems.SystemSet>().Create("hanging", $"kafka://{_kafka.Address}", isKept: false);
+        await using var watch = gateways.Plain.Service<Backends.Systems.SystemSet>().Create("hanging", $"kafka://{_kafka.Address}", isKept: false);
 
         await watch.ReadAsync();
 
@@ -103,7 +103,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         _kafka.Create("orders");
         Enumerable.Range(0, 501).ToList().ForEach(number => _kafka.Groups[$"g{number}"] = new(0));
         _kafka.Grant(DocumentedPermissions.Systems, Monitor, View);
-        await using var watch = gateways.Plain.Service<Gateway.Systems.SystemSet>().Create("many", $"kafka://{_kafka.Address}", isKept: false);
+        await using var watch = gateways.Plain.Service<Backends.Systems.SystemSet>().Create("many", $"kafka://{_kafka.Address}", isKept: false);
 
         await watch.ReadAsync();
         Assert.Contains("500 of 501", Assert.Single(watch.View.Gaps).Why);

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Quorate.Gateway.Kafka;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Kafka;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Tests.Access;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,5 +1,4 @@
 using Confluent.Kafka.Admin;
-using Quorate.Gateway.Kafka;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,7 +1,7 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 

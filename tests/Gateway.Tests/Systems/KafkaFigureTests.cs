@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorate.Gateway.Overview;
+using Quorate.Gateway.Operations.Overview;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -7,7 +7,7 @@ using System.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Kafka.Worker;
 using Quorate.Gateway.Tests.Alerts;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -109,7 +109,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         await _kafka.ProduceAsync(_topic, 4);
         await _kafka.CommitAsync(_topic, 2);
         Assert.Single(await _system.ActAsync(DeleteOffsets, _kafka.Group, new(_topic)));
-        var groups = _system.Watch.Attached.Get<Adapters.IGroupOffsets>();
+        var groups = _system.Watch.Attached.Get<Backends.Adapters.IGroupOffsets>();
         await groups.CommitAsync(_kafka.Group, _topic, new(new() { [0] = 4, [1] = 0 }, []));
 
         await _system.ActAsync(ResetOffsets, _kafka.Group, To("previous"));
@@ -214,7 +214,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         var polled = await _system.RowAsync<SystemLag>(_kafka.Group, row => row.Behind == 7);
         await _kafka.CommitAsync(_topic, 10);
 
-        var group = await _system.Watch.Attached.Get<Adapters.ITopicCatalog>().DescribeGroupAsync(_kafka.Group, [polled]);
+        var group = await _system.Watch.Attached.Get<Backends.Adapters.ITopicCatalog>().DescribeGroupAsync(_kafka.Group, [polled]);
 
         Assert.Equal(polled, Assert.Single(group!.Topics));
     }

@@ -1,5 +1,5 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Kafka;
+using Quorate.Gateway.Backends.Kafka;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -144,7 +144,7 @@ public sealed class KafkaTruncationTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"kafka://{mock.Hosts}?allow=consume");
         mock.Elect(Topic, 0, 2);
         mock.Elect(Topic, 0, 3);
-        var groups = system.Watch.Attached.Get<Adapters.IGroupOffsets>();
+        var groups = system.Watch.Attached.Get<Backends.Adapters.IGroupOffsets>();
 
         await groups.CommitAsync("g", Topic, new(new() { [0] = 7 }, new() { [0] = 0 }));
 

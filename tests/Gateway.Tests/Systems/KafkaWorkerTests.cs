@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Client;
-using Quorate.Gateway.Kafka;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Kafka;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Tests.Processes;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Api.Problems;
+using Quorate.Server.Platform.Api.Problems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,7 +1,7 @@
 using Quorate.Client;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.Binding;
-using Quorate.Gateway.Api.Problems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Api.Binding;
+using Quorate.Server.Platform.Api.Problems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;

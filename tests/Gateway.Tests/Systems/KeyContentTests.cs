@@ -1,5 +1,5 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.Problems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Api.Problems;
 using static Quorate.Contracts.SystemActions;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 

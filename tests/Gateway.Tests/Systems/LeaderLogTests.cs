@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Evaluation;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -105,7 +105,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
 
         await system.RowsAsync<SystemLag>(rows => rows is [var row] && StateWords.Of(row) == "down");
         await system.RowAsync<SystemMember>(replica.Address, row => row.Links?[primary.Address] == LinkStates.Down);
-        Assert.Empty(Gateway.Health.SystemRules.StuckReaders(new(system.Watch.Picture)));
+        Assert.Empty(Operations.Health.Rules.SystemRules.StuckReaders(new(system.Watch.Picture)));
         var found = await gateways.Admin.ListSystemRowsAsync<SystemMember>(system.Watch.View.Name, search: "down");
         Assert.Equal(replica.Address, Assert.Single(found.Items).Name);
     }

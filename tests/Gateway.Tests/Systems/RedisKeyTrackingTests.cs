@@ -1,7 +1,8 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Redis;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Logs.Connections;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Tests.Systems;

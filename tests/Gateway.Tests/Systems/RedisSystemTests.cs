@@ -101,7 +101,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         Assert.Equal([($"LLEN at 127.0.0.1:{port}", true)], system.Watch.View.Gaps.Select(gap => (gap.Request, gap.IsDenied)));
         Assert.Equal(SystemFreshness.Denied, (await gateways.Admin.TestSystemAsync($"rediss://quorate:wrong@{address}&ca={certificate}")).Freshness);
         await RefusedAsync(ErrorCodes.SystemUnavailable, gateways.Admin.PutSystemAsync("untrusted", $"rediss://quorate:secret@{address}"));
-        Assert.DoesNotContain("secret", (await gateways.Plain.Api.GetAsync(Routes.Systems)).Ok().Text + Gateway.Systems.SystemSet.Kept.Read(gateways.Plain.Cluster)[system.Name].Value);
+        Assert.DoesNotContain("secret", (await gateways.Plain.Api.GetAsync(Routes.Systems)).Ok().Text + Backends.Systems.SystemSet.Kept.Read(gateways.Plain.Cluster)[system.Name].Value);
         folder.Delete(recursive: true);
     }
 
@@ -120,7 +120,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         redis.Pause();
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Down);
         Assert.Single((await gateways.Admin.ListSystemRowsAsync<SystemLock>(system.Name)).Items);
-        await gateways.Time.UntilAsync(() => gateways.Plain.Service<Gateway.Health.HealthMonitor>().Verdicts.Any(found => (found.Rule, found.Problem.Subject) == (ProblemKinds.SystemAway, system.Name)));
+        await gateways.Time.UntilAsync(() => gateways.Plain.Service<Operations.Health.HealthMonitor>().Verdicts.Any(found => (found.Rule, found.Problem.Subject) == (ProblemKinds.SystemAway, system.Name)));
         redis.Kill();
         await redis.StartAgainAsync();
         await system.RowsAsync<SystemLock>(rows => rows is [] && system.Watch.View.Freshness == SystemFreshness.Live);
@@ -203,8 +203,8 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
 
         foreach (var prefix in (string[])[system.Name, "other"])
         {
-            var rights = new Gateway.Permissions.Rights("viewer", [], [new(AccessAreas.Systems, AccessLevels.Read, prefix)]);
-            var live = await gateways.Plain.Service<Gateway.Live.LiveFeed>().FollowAsync([Topics.SystemRows + SystemFacets.Queues], new Dictionary<string, long>(), rights).FirstAsync();
+            var rights = new Quorate.Server.Platform.Permissions.Rights("viewer", [], [new(AccessAreas.Systems, AccessLevels.Read, prefix)]);
+            var live = await gateways.Plain.Service<Quorate.Server.Platform.Live.LiveFeed>().FollowAsync([Topics.SystemRows + SystemFacets.Queues], new Dictionary<string, long>(), rights).FirstAsync();
             Assert.Equal(prefix == system.Name, live.Payload.GetRawText().Contains("payroll"));
         }
 
@@ -218,6 +218,6 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => gateways.Admin.ListSystemRowsAsync<SystemQueue>()));
         Assert.InRange(system.Watch.View.Commands - commands, 0, 99);
         await gateways.Time.UntilAsync(
-            () => gateways.Strict.Service<Gateway.Systems.SystemSet>().Find(system.Name)?.View.Freshness == SystemFreshness.Live);
+            () => gateways.Strict.Service<Backends.Systems.SystemSet>().Find(system.Name)?.View.Freshness == SystemFreshness.Live);
     }
 }

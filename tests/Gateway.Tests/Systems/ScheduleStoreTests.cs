@@ -1,6 +1,8 @@
 using System.Text.Json;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 namespace Quorate.Gateway.Tests.Systems;
 

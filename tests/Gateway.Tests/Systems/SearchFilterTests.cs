@@ -1,6 +1,6 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Streaming;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Streaming;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Redis;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Backends.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 

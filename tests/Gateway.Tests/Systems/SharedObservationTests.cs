@@ -1,5 +1,5 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Systems;
 

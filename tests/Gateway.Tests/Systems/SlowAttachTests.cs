@@ -1,5 +1,5 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,7 +1,7 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Kafka;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Kafka;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Operations.Evaluation;
 
 namespace Quorate.Gateway.Tests.Systems;
 

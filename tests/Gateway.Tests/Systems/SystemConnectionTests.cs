@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Api.Problems;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,6 +1,6 @@
 using Quorate.Client;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Permissions;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -62,7 +62,7 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
         await RefusedAsync(ErrorCodes.Forbidden, _team.GetSystemGroupAsync(Name, "ledger"));
         await RefusedAsync(ErrorCodes.Forbidden, _team.GetSystemGroupAsync(Name, "missing"));
 
-        var live = await gateways.Plain.Service<Gateway.Live.LiveFeed>()
+        var live = await gateways.Plain.Service<Quorate.Server.Platform.Live.LiveFeed>()
             .FollowAsync([Topics.Systems], new Dictionary<string, long>(), new Rights(Name, [], [Grant])).FirstAsync();
         var pushed = System.Text.Json.JsonSerializer.Deserialize<Page<SystemView>>(live.Payload, ContractJson.Options)!;
         Assert.All([pushed, await _team.ListSystemsAsync()], page =>

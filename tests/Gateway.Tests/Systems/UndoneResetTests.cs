@@ -1,5 +1,6 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Quorate.Gateway.Timeline;
+using Quorate.Server.Cluster.Timeline;
 
 namespace Quorate.Gateway.Tests.Timeline;
 

@@ -27,7 +27,7 @@ public sealed class TimelineTests
         Assert.Equal(2, first["stretches"].EnumerateArray().Sum(stretch => stretch.GetProperty("entries").GetInt32()));
         Assert.Contains("node", first["kinds"].EnumerateArray().Select(kind => kind.GetString()));
         Assert.Equal(["orders/1"], await SubjectsAsync($"kind=lock&cursor={first["nextCursor"].GetString()}"));
-        var ofAnEvictedEntry = Gateway.Api.Binding.Cursor.Of(long.MaxValue);
+        var ofAnEvictedEntry = Quorate.Server.Platform.Api.Binding.Cursor.Of(long.MaxValue);
         Assert.Equal(2, (await SubjectsAsync($"kind=lock&cursor={ofAnEvictedEntry}")).Count());
 
         async Task<IEnumerable<string?>> SubjectsAsync(string query) => (await cluster.Api.GetAsync($"{Routes.Timeline}?{query}")).Ok()["items"]

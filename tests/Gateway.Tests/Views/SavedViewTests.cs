@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Gateway.Operations.Overview;
 using Quorate.Gateway.Tests.Access;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Views;
 

@@ -1,8 +1,7 @@
 using System.Net;
 using Quorate.Client;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Views;
 

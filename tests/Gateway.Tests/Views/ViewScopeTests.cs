@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Configuration;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Views;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Workflows;
+using Quorate.Server.Primitives.Workflows;
 
 namespace Quorate.Gateway.Tests.Workflows;
 

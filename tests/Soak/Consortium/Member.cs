@@ -1,4 +1,4 @@
-using Quorate.Byzantine;
+using Quorate.Byzantine.Storage;
 using Quorate.Soak.Clients;
 using Quorate.Soak.Processes;
 

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Soak.Network;
-using Quorate.Tendermint;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Soak.Consortium;
 

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 

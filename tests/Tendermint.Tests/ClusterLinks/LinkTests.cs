@@ -3,6 +3,8 @@ using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 using static Quorate.Core.StateMachine.Consortium.ClusterLinks.ClusterLinkResult;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;

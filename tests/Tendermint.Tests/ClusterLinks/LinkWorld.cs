@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 

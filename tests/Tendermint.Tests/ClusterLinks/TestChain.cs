@@ -4,7 +4,9 @@ using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
-using Quorate.Peers;
+using Quorate.Peers.Keys;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 

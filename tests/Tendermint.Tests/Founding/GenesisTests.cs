@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Tendermint.Tests.Founding;
 

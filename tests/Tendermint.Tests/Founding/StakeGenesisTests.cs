@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Tendermint.Tests.Founding;
 

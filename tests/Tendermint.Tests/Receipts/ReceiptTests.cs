@@ -1,4 +1,6 @@
 using Quorate.Core.StateMachine;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Tendermint.Tests.Receipts;
 

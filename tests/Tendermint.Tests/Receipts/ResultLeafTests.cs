@@ -2,6 +2,7 @@ using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Workflows;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Tendermint.Tests.Receipts;
 

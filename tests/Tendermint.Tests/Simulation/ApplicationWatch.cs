@@ -2,6 +2,7 @@ using Quorate.Core.Raft;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Tendermint.Tests.Simulation;
 

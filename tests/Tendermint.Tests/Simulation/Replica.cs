@@ -6,6 +6,7 @@ using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Tendermint.Founding;
 
 namespace Quorate.Tendermint.Tests.Simulation;
 

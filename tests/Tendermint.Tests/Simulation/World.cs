@@ -1,3 +1,5 @@
+using Quorate.Tendermint.Founding;
+
 namespace Quorate.Tendermint.Tests.Simulation;
 
 /// <summary>

@@ -15,7 +15,7 @@ public static class QuorateServices
 {
     // By name, so that an application that only talks to gateways ships no server.
     private const string Gateway = "Quorate.Gateway.InProcessGateway, Quorate.Gateway";
-    private const string Server = "Quorate.Gateway.InProcessServer, Quorate.Server";
+    private const string Server = "Quorate.Server.InProcessServer, Quorate.Server";
 
     /// <summary>For gateways that run elsewhere.</summary>
     /// <param name="connection">See <see cref="QuorateConnection.Parse"/>.</param>

@@ -1,6 +1,7 @@
 using Quorate.Core.Sequencing;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 // Fault injection.
 internal sealed partial class BlockEngine

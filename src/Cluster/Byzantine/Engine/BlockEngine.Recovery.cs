@@ -1,6 +1,8 @@
+using Quorate.Byzantine.Storage;
 using Quorate.Node.Storage;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 // Starting from the disk, catching up from a peer's snapshot, and halting.
 internal sealed partial class BlockEngine

@@ -1,7 +1,8 @@
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Node.Access;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 // With proof of stake, every process submits the evidence that it holds.
 internal sealed partial class BlockEngine

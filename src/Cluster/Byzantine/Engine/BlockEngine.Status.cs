@@ -1,6 +1,9 @@
-using Quorate.Engines.Logs;
+using Quorate.Byzantine.Network;
+using Quorate.Byzantine.Storage;
+using Quorate.Logs.Logs;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 internal sealed partial class BlockEngine
 {

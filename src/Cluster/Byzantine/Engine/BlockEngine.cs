@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Quorate.Byzantine.Network;
+using Quorate.Byzantine.Storage;
 using Quorate.Core.Sequencing;
-using Quorate.Engines.Links;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Links;
+using Quorate.Logs.Logs;
+using Quorate.Tendermint.Founding;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 /// <summary>
 /// Runs a <see cref="TendermintNode"/> on one thread, and performs the work that it returns.

@@ -1,11 +1,14 @@
+using Quorate.Byzantine.Storage;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Engines.Links;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Links;
+using Quorate.Logs.Logs;
 using Quorate.Node.Access;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 /// <summary>Applies blocks to the gateway's mirror, and derives from it what the next header must contain. The consensus thread owns it.</summary>
 internal sealed class BlockExecutor

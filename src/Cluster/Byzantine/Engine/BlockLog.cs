@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
-using Quorate.Engines.Logs;
+using Quorate.Byzantine.Storage;
+using Quorate.Logs.Logs;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 /// <summary>The chain as the gateway's link sees it. A record's position is the height of its block, and each batch is one whole block.</summary>
 internal sealed class BlockLog(BlockStore store, long retainedBytes, Action<byte[]> submit, CancellationToken stop) : ICommandLog

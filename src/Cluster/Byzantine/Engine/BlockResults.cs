@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
+using Quorate.Tendermint.Receipts;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 /// <param name="Data">Empty if only the hash was kept.</param>
 internal readonly record struct StoredLeaf(ReadOnlyMemory<byte> Data, Hash Hash);

@@ -1,11 +1,13 @@
+using Quorate.Byzantine.Storage;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Nodes;
-using Quorate.Engines.Links;
+using Quorate.Logs.Links;
 using Quorate.Node.Access;
 using Quorate.Node.Storage;
+using Quorate.Tendermint.Receipts;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 /// <summary>
 /// Turns a <see cref="StateMark"/> into a certified snapshot. Every member writes the state after the mark's block and reports its hash through the log.

@@ -1,8 +1,10 @@
+using Quorate.Byzantine.Storage;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
 using Quorate.Node.Access;
+using Quorate.Tendermint.Receipts;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Engine;
 
 /// <summary>Builds receipts from the block store, and remembers where this gateway's recent requests got their results.</summary>
 internal sealed class Receipts

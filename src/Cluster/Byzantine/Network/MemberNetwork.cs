@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Network;
 
 /// <summary>What a process reports about itself. It is unsigned, and is only displayed.</summary>
 /// <param name="Height">With <paramref name="Entry"/>, where the process diverged.</param>

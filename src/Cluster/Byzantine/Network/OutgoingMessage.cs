@@ -1,4 +1,4 @@
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Network;
 
 /// <summary>How the receiver of an outline gets the payloads that it lacks. The values are part of the protocol.</summary>
 internal enum PayloadDelivery : byte

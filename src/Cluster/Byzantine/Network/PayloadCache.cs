@@ -1,4 +1,4 @@
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Network;
 
 /// <summary>Byte strings by their hash. The one that was added longest ago is evicted first. Not thread-safe.</summary>
 internal sealed class PayloadCache(int maxBytes, int lifetimeMs)

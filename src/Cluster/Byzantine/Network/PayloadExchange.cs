@@ -1,4 +1,4 @@
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Network;
 
 /// <summary>
 /// Moves each large payload to each member once, however often the consensus core repeats the record or a block that contains it.

@@ -1,4 +1,4 @@
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Network;
 
 /// <summary>What the <see cref="PayloadExchange"/> holds for one peer. Each peer has its own limits, so it can evict nothing of another.</summary>
 /// <param name="send">Queues a frame on the consensus stream.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Network;
 
 /// <summary>
 /// The messages of one peer that wait for the consensus thread. Only the oldest is in that thread's queue, so peers take turns, and a peer's

@@ -1,8 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Quorate.Byzantine.Engine;
+using Quorate.Byzantine.Storage;
 using Quorate.Node.Storage;
+using Quorate.Peers.Keys;
+using Quorate.Tendermint.Receipts;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Network;
 
 /// <summary>Serves and fetches snapshots and the hashes of results. Only admitted keys are served, and no response is trusted.</summary>
 internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, BlockStore blocks, InitialState initial, CancellationToken stop)

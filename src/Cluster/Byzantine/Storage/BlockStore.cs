@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Quorate.Node.Storage;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Storage;
 
 /// <param name="Message">The encoded <see cref="CertifiedBlock"/>, as peers receive it.</param>
 /// <param name="Results">The encoded results of the previous block, whose root this block's header holds.</param>

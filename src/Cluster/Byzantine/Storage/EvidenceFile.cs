@@ -1,4 +1,4 @@
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Storage;
 
 /// <summary>The first proof of double signing against each key. It outlasts restarts, trimming and the key's removal.</summary>
 internal sealed class EvidenceFile

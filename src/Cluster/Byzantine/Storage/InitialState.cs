@@ -2,8 +2,10 @@ using System.Security.Cryptography;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
 using Quorate.Node.Storage;
+using Quorate.Peers.Wire;
+using Quorate.Tendermint.Founding;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Storage;
 
 /// <summary>The backup from which a recovered cluster begins. Every process keeps it, and serves it to peers that lack it.</summary>
 internal sealed class InitialState(string directory, Genesis genesis)

@@ -1,6 +1,7 @@
 using System.Text;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Storage;
 
 /// <summary>The data directory of a member: its key, the record of what the key has signed, and the cluster to which both belong.</summary>
 public static class MemberDirectory

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Core.Raft;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Storage;
 
 /// <summary>
 /// What a key has signed, in a write-ahead log that detects corruption. Each entry holds the public key and a <see cref="SigningState"/>,

@@ -3,8 +3,10 @@ using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Node.Storage;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
-namespace Quorate.Byzantine;
+namespace Quorate.Byzantine.Storage;
 
 /// <param name="Height">The last block whose effect it contains.</param>
 internal sealed record SnapshotFile(string Path, long Height, long Length, Hash Hash);

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Quorate.Contracts;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Engines.Connections;
 

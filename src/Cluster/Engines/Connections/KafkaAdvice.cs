@@ -1,3 +1,5 @@
+using Quorate.Logs.Connections;
+
 namespace Quorate.Engines.Connections;
 
 /// <summary>Explains a failed connection in terms of the connection string. The native library names its own settings, or reports no cause.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Engines.Connections;
 

@@ -1,4 +1,6 @@
 using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
+using Quorate.Logs.Logs;
 
 namespace Quorate.Engines.Logs;
 

@@ -1,5 +1,7 @@
 using Grpc.Core;
 using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
+using Quorate.Logs.Logs;
 
 namespace Quorate.Engines.Logs;
 

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Mvccpb;
 using Quorate.Engines.Connections;
+using Quorate.Logs.Logs;
 
 namespace Quorate.Engines.Logs;
 

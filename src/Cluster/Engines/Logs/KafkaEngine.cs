@@ -2,6 +2,8 @@ using System.Globalization;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
+using Quorate.Logs.Logs;
 
 namespace Quorate.Engines.Logs;
 

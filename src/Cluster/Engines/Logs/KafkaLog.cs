@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Logs.Logs;
 
 namespace Quorate.Engines.Logs;
 

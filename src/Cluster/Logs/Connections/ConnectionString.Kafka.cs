@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Engines.Connections;
+namespace Quorate.Logs.Connections;
 
 // The HTTP services beside a Kafka: its Schema Registry and its OAuth 2 token endpoint.
 public sealed partial class ConnectionString

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Quorate.Node.Transport;
 
-namespace Quorate.Engines.Connections;
+namespace Quorate.Logs.Connections;
 
 /// <summary>
 /// How a Redis, a Kafka or an etcd is reached: <c>kind://[user:password@]host[:port][,host…][/path][?option=value&amp;…]</c>, each part percent-encoded.

@@ -1,6 +1,6 @@
-using Quorate.Engines.Logs;
+using Quorate.Logs.Logs;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 /// <summary>
 /// An engine that runs in this process among members that do not trust each other. It orders signed records into blocks, and certifies their results.

@@ -3,9 +3,9 @@ using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Logs;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 // The link over an IBlockEngine. The engine calls the methods that change or freeze the state only between two blocks.
 public sealed partial class LogLink

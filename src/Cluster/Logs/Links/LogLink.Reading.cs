@@ -1,9 +1,9 @@
 using Quorate.Contracts;
 using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Logs;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 public sealed partial class LogLink
 {

@@ -1,8 +1,8 @@
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Logs;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 public sealed partial class LogLink
 {

@@ -2,7 +2,7 @@ using Quorate.Contracts;
 using Quorate.Core.Clocks;
 using Quorate.Node.Hosting;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 public sealed partial class LogLink
 {

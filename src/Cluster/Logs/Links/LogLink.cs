@@ -2,13 +2,13 @@ using Quorate.Core.Clocks;
 using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
-using Quorate.Engines.Connections;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Connections;
+using Quorate.Logs.Logs;
 using Quorate.Node.Access;
 using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 /// <summary>
 /// Stands where the link to a leader would, and runs a <see cref="LogPeer"/> over the log of an engine.

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Hosting;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 /// <param name="Name">What this process is called among the others on the log.</param>
 public sealed record LogLinkOptions(string Name)

@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 using Quorate.Core.Codec;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Logs;
 
-namespace Quorate.Engines.Links;
+namespace Quorate.Logs.Links;
 
 /// <param name="Last">The last record whose effect it contains.</param>
 internal sealed record LogSnapshot(LogRecord Last, Sequencer Log, ClusterState State);

@@ -1,4 +1,4 @@
-namespace Quorate.Engines.Logs;
+namespace Quorate.Logs.Logs;
 
 /// <summary>A total order of records that somebody else keeps. Any exception means that the engine did not answer or refused; the call can be made again.</summary>
 public interface ICommandLog

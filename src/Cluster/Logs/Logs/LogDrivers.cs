@@ -1,6 +1,6 @@
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Engines.Logs;
+namespace Quorate.Logs.Logs;
 
 /// <summary>The drivers for etcd and Kafka. They are loaded by name, so that an application without a log backend ships neither client library.</summary>
 public abstract class LogDrivers

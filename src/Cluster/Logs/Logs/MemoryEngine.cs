@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Quorate.Node.Hosting;
 
-namespace Quorate.Engines.Logs;
+namespace Quorate.Logs.Logs;
 
 /// <summary>Logs in this process's memory, for the tests of applications. Several links may share it.</summary>
 public sealed class MemoryEngine : ILogEngine

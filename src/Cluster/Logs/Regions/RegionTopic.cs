@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Quorate.Core.Codec;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Logs;
 using Quorate.Node.Replication.Regions;
 using Quorate.Node.Transport;
 
-namespace Quorate.Engines.Regions;
+namespace Quorate.Logs.Regions;
 
 /// <summary>
 /// Carries what regions ask each other through one topic, for regions that reach a broker but not each other. Every gateway reads all of it and takes what is addressed to

@@ -2,8 +2,9 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Node.Storage;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Discovery;
 
 /// <summary>The newest address record of each key, this host's included, and addresses from the configuration. Thread-safe.</summary>
 internal sealed class AddressBook(PeerKey key, string network)

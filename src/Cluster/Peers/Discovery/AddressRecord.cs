@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Discovery;
 
 /// <summary>
 /// A peer's signed list of its own addresses. Any peer can relay it, and the highest sequence number wins.

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using NSec.Cryptography;
 using SimpleBase;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Keys;
 
 /// <summary>An Ed25519 public key. Its text is the libp2p peer id, which contains the whole key.</summary>
 public sealed class PeerId : IEquatable<PeerId>, IComparable<PeerId>

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Keys;
 
 /// <summary>Parses the text forms of a libp2p peer id. Tendermint compiles this file too, because neither project may use the other.</summary>
 internal static class PeerIdFormat

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using NSec.Cryptography;
 using Quorate.Node.Storage;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Keys;
 
 /// <summary>An Ed25519 private key. Several threads may sign concurrently.</summary>
 public sealed class PeerKey : IDisposable

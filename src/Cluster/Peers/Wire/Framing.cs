@@ -1,4 +1,4 @@
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>Reads at least one byte, or returns 0 at the end of the stream.</summary>
 internal delegate ValueTask<int> ReadBytes(Memory<byte> buffer, CancellationToken ct);

@@ -1,6 +1,7 @@
 using System.Text;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>What a peer reports about itself in libp2p's identify protocol. Only its key is verified.</summary>
 public sealed record PeerDescription(string Agent, IReadOnlyList<string> Protocols);

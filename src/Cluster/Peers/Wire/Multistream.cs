@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>multistream-select 1.0, with which both sides agree on the protocol of a connection or stream.</summary>
 internal static class Multistream

@@ -3,8 +3,9 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Node.Transport;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>The self-signed certificate of libp2p's TLS handshake. An extension binds its temporary key to the peer's Ed25519 key.</summary>
 internal static class PeerCertificate

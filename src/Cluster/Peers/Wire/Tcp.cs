@@ -2,8 +2,9 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Quorate.Node.Transport;
+using Quorate.Peers.Discovery;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>Binds and connects sockets for multiaddresses.</summary>
 internal static class Tcp

@@ -1,8 +1,9 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Peers.Keys;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>Negotiates and performs libp2p's TLS 1.3 handshake, in which both sides prove their keys.</summary>
 internal sealed class TlsHandshake(SslStreamCertificateContext own)

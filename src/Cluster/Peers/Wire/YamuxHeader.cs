@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 internal enum YamuxType : byte
 {

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>
 /// Multiplexes streams over one connection. One lock guards the session and its streams.

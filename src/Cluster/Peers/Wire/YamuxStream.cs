@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Quorate.Peers;
+namespace Quorate.Peers.Wire;
 
 /// <summary>One stream of a <see cref="YamuxSession"/>, with a window in each direction. It supports one reader and any number of writers.</summary>
 internal sealed class YamuxStream(YamuxSession session, uint id, bool isInbound) : IDisposable

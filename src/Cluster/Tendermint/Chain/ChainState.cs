@@ -1,3 +1,5 @@
+using Quorate.Tendermint.Founding;
+
 namespace Quorate.Tendermint.Chain;
 
 /// <summary>Everything that the executed blocks determine about the next one.</summary>

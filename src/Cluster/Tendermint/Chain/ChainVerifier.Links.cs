@@ -1,4 +1,6 @@
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
+using Quorate.Tendermint.Founding;
+using Quorate.Tendermint.Receipts;
 
 namespace Quorate.Tendermint.Chain;
 

@@ -3,7 +3,7 @@ using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Founding;
 
 /// <summary>An initial member.</summary>
 /// <param name="Key">The voting key, as a libp2p peer id.</param>

@@ -4,7 +4,7 @@ using System.Text.Json;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Founding;
 
 /// <summary>The JSON form of a <see cref="Genesis"/>.</summary>
 internal static class GenesisFile

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Founding;
 
 /// <summary>Reads one object of a file that users copy and edit. Every error is a <see cref="FormatException"/> that names the field or the line.</summary>
 internal sealed class JsonFields

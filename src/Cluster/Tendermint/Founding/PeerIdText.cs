@@ -1,8 +1,8 @@
 using System.Numerics;
 using Quorate.Tendermint.Chain;
-using static Quorate.Peers.PeerIdFormat;
+using static Quorate.Peers.Keys.PeerIdFormat;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Founding;
 
 /// <summary>Writes an Ed25519 key as its libp2p peer id, the form in which users see and exchange keys.</summary>
 public static class PeerIdText
@@ -20,5 +20,5 @@ public static class PeerIdText
     }
 
     /// <returns>Null if the text is not the peer id of an Ed25519 key, as a multihash or a CID.</returns>
-    public static PublicKey? KeyOf(string text) => Peers.PeerIdFormat.KeyOf(text) is { } key ? new PublicKey(key) : null;
+    public static PublicKey? KeyOf(string text) => Peers.Keys.PeerIdFormat.KeyOf(text) is { } key ? new PublicKey(key) : null;
 }

@@ -1,7 +1,8 @@
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Receipts;
 
 /// <summary>What a relay submits to the other end of a link: receipts without the changes of members that the receiver has already followed.</summary>
 /// <param name="Headers">Each with the members that committed it, of which the receiver keeps only the hash.</param>

@@ -4,7 +4,7 @@ using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Receipts;
 
 /// <summary>A command's result as a leaf records it.</summary>
 /// <param name="Result">The result without message texts; null if its encoding is longer than <see cref="MaxBytes"/>.</param>

@@ -1,6 +1,6 @@
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Receipts;
 
 /// <summary>A header with the precommits that committed it.</summary>
 public sealed record SignedHeader(Header Header, QuorumCertificate Commit)

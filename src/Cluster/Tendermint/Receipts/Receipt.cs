@@ -1,6 +1,7 @@
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Receipts;
 
 /// <summary>Proof of one result that needs only the genesis file to be checked.</summary>
 /// <param name="Changes">Every change of members between the genesis and the result, in order.</param>

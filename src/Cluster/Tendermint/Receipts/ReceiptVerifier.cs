@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Quorate.Tendermint.Chain;
+using Quorate.Tendermint.Founding;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Receipts;
 
 /// <summary>
 /// A sequential light client. Trust begins with the members of the genesis file, and passes to each next set through a header that a quorum of

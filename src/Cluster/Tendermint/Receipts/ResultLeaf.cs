@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine;
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Tendermint;
+namespace Quorate.Tendermint.Receipts;
 
 /// <summary>A leaf of a block's tree of results. Every member must compute the same bytes, so a change of this format needs a new log format.</summary>
 /// <param name="Index">The log index of the entry that caused it.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Network;
 
 /// <summary>A region's cluster or an attached system, with its evaluated rows.</summary>
 /// <param name="Cluster">Null for an attached system, and for a region whose topology is unknown.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Network;
 
 /// <summary>A node, a server, a gateway or a region in the drawing of the network.</summary>
 /// <param name="Severity">One of <see cref="RowSeverities"/>.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Network;
 
 /// <summary>The groups of the drawing that are no systems: the gateways, and the regions with their links.</summary>
 internal static class NetworkPeers

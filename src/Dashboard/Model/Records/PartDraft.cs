@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text.Json;
 
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Records;
 
 /// <summary>The key, the value or a header of a record that is being edited.</summary>
 public sealed class PartDraft

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Records;
 
 /// <summary>A record that is being edited. Parts that the user does not change keep their exact bytes.</summary>
 internal sealed class RecordDraft

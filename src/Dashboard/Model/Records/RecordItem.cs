@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Records;
 
 /// <summary>A record of a topic or an entry of a stream, from a tail or from a page of messages.</summary>
 /// <param name="fullLength">The size of the complete value, if the gateway returned only a part of the record.</param>

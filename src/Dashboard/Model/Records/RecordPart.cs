@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Records;
 
 /// <summary>The key, the value or a header of a record.</summary>
 /// <param name="Content">The text, or the bytes in base64; null if the record has no such part.</param>

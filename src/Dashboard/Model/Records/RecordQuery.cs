@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.WebUtilities;
 
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Records;
 
 /// <summary>The records of a topic or stream that an address selects. A record must match every filter.</summary>
 /// <param name="Start"><c>earliest</c>, <c>latest</c>, an offset, a position or a time. Null: the newest records or, with a filter, the oldest.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Records;
 
 /// <summary>
 /// Reads the records that a query selects, and notes what was left out. It uses a tail if the system allows it, and otherwise pages of messages. Each

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Model;
+namespace Quorate.Dashboard.Model.Records;
 
 /// <summary>The records that one viewer keeps in memory. When it is full, it evicts those that it received first.</summary>
 internal sealed class RecordWindow

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The capabilities of one system. Each throws <see cref="SystemFailure"/> if the system does not respond or denies a request.</summary>
 /// <param name="parts">

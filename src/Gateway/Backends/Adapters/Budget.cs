@@ -3,9 +3,10 @@ using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using Grpc.Core;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Backends.Adapters.Observed;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>What this gateway may ask of one system, for polling and all viewers together: 20 requests a second, each for 3 s.</summary>
 /// <remarks>The first request of each kind also has the <see cref="ColdStartAllowance"/>.</remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Polls a system. Every system has this capability, including our own cluster.</summary>
 internal interface ISystemMonitor

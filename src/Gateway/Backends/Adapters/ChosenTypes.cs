@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The types that a caller has chosen for keys and values. A type takes the place of a schema.</summary>
 internal sealed record ChosenTypes(FixedType? Key, FixedType? Value)

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// Extra time for the first request of each kind to one system. Such a request also loads and compiles client code,

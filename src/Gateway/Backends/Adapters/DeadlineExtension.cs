@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// The time that <see cref="Budget"/> has added to the deadline of the current request. Each timeout within the request

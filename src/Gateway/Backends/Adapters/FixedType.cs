@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Text;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>One of <see cref="RecordTypes"/>. Each value has one canonical text, by which filters compare.</summary>
 /// <param name="Format">Returns null if bytes of the right length are no such value.</param>

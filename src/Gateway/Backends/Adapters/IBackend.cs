@@ -1,6 +1,6 @@
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>A kind of system that can be attached.</summary>
 internal interface IBackend

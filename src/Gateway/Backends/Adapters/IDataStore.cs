@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The string values, channels and locks of a system. Calls can overlap. A lifetime is in milliseconds.</summary>
 internal interface IDataStore

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// A log of Redis streams. A topic has one partition, and the first record creates it. Its offsets are <see cref="EntryIds"/>, so their differences are not

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Reads the jobs of the libraries that use a system. A queue is named by its row.</summary>
 internal interface IJobCatalog

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Reads the jobs that a preview has selected.</summary>
 internal interface IJobExport

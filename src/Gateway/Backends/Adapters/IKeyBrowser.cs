@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Lists and reads keys. Every call does a bounded amount of work, whatever the number and size of the keys.</summary>
 internal interface IKeyBrowser

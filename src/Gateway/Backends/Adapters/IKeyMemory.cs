@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The name of a queue or lock that the gateway has seen.</summary>
 /// <param name="Type">The type of the queue's key, or <see cref="Lock"/>.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Decodes keys and values that refer to a schema.</summary>
 internal interface IRecordDecoder

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Writes and reads the records of topics. Calls can overlap. A map of offsets is keyed by partition, and holds the next offset to read.</summary>
 internal interface IRecordLog

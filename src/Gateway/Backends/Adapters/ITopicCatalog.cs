@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Describes topics and consumer groups. The endpoint adds their lag and rates from the last poll.</summary>
 internal interface ITopicCatalog

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>One look into a system: what is asked, what was found so far, and whether it has cost enough.</summary>
 /// <param name="Position">Where to begin; without it and <paramref name="From"/>, at the newest messages, or for a text at the oldest.</param>

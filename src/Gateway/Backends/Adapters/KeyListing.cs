@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>One page of a key scan: its filters, and the keys and folders that it has found.</summary>
 /// <remarks>Names are byte strings: each character stands for one byte, so that binary names compare and sort like text.</remarks>

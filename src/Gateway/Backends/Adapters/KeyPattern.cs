@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>A glob in Redis's syntax: <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a]</c>, and a backslash before a literal character.</summary>
 /// <remarks>Each character of a pattern or name stands for one byte.</remarks>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// The entries of an option such as <c>locks</c>. An entry that contains <c>*</c> or <c>?</c> is a Redis glob for the whole key. Any other entry is a

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// A position with the log that it belongs to: <c>position@log</c>. The cursor of a time range continues with <c>@from@to</c>.

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Backends.Upgrades;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>A change of a group's offsets in one topic or stream.</summary>
 /// <param name="Log">Identifies the topic's incarnation; null if the system does not report it.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>What the offset actions of Kafka and Redis share: the check of the group, and the words of their previews.</summary>
 internal static class OffsetRequests

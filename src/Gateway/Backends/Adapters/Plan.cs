@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>A consequence that names parts of a topic or queue which the action does not change.</summary>
 internal sealed record ObjectNote(string Name, string Sentence);

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The caller of an action that can meet further objects while it runs.</summary>
 internal sealed class PlanCaller(Rights rights, string system)

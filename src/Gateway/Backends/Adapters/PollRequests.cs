@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Collects the outcomes of the requests that the polls of one system send.</summary>
 internal sealed class PollRequests

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The text form of the next offset of each partition: <c>0:17,1:4</c>. A partition that is left out starts at its oldest record.</summary>
 internal static class Positions

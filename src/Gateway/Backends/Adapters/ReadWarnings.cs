@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The sentences in which a read names what it could not reach.</summary>
 internal static class ReadWarnings

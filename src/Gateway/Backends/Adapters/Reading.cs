@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The observations of one poll of a system.</summary>
 internal sealed class Reading(DateTimeOffset at)

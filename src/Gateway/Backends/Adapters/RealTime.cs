@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// The clock for what no injected clock can speed up: the duration and the deadline of real I/O, the wait for another process, and

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>Applies the filters of <see cref="TailOptions"/> to records.</summary>
 /// <exception cref="InvalidArgumentException">A filter is not valid.</exception>

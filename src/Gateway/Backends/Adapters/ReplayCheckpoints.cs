@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The last message that was replayed from one Kafka partition.</summary>
 /// <param name="Hash">The hash of that message. It differs if the topic was deleted and created again.</param>

@@ -3,7 +3,7 @@ using System.Text;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Locks;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>A lock of the cluster, which lets one gateway at a time replay a topic.</summary>
 internal sealed class ReplayLock(ClusterClient cluster, string name, string owner, long token)

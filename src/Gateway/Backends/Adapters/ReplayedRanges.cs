@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The offsets of one partition that replays with a filter have copied.</summary>
 /// <param name="Bounds">The first offset and the exclusive end of each range, in ascending order.</param>

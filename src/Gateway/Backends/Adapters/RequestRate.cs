@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// A token bucket for 20 requests a second, after a burst of 60. The framework's rate limiters accept no <see cref="TimeProvider"/>.

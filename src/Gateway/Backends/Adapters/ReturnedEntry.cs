@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>
 /// Reads a <see cref="SystemEntry"/> that a caller sends back as a record. An entry is made for display: it repeats

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>What polls have shown over time, and what one poll of a restarted gateway cannot show.</summary>
 /// <param name="At">The time of the reading that last changed the items.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 internal sealed class SystemFailure(SystemGap gap) : Exception($"{gap.Request}: {gap.Why}")
 {

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Internal;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 internal static class TimeProviderExtensions
 {

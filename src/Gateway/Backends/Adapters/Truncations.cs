@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Backends.Adapters;
 
 /// <summary>The next offset of each partition, and the leader epoch of the last record before it, where that is known.</summary>
 internal sealed record LogPosition(Dictionary<int, long> Offsets, Dictionary<int, long> Epochs)

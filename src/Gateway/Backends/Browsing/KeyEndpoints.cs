@@ -1,15 +1,15 @@
 using System.Text;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Browsing;
+namespace Quorate.Gateway.Backends.Browsing;
 
 /// <summary>The routes of the key browser, and the registration of the stream routes and server metrics.</summary>
 internal static class KeyEndpoints

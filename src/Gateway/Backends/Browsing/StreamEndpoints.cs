@@ -1,11 +1,11 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Browsing;
+namespace Quorate.Gateway.Backends.Browsing;
 
 /// <summary>The routes that read the consumer groups of a Redis stream. They page through what the lag rows summarise, and need the same permission.</summary>
 internal static class StreamEndpoints

@@ -1,15 +1,16 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Kv;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Locks;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Kv;
+using Quorate.Server.Primitives.Locks;
 
-namespace Quorate.Gateway.DataApi;
+namespace Quorate.Gateway.Backends.DataApi;
 
 /// <summary>The routes for the values, channels and locks of an attached Redis.</summary>
 internal static class DataEndpoints

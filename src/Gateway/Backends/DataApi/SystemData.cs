@@ -1,12 +1,14 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Options;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Locks;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Locks;
 
-namespace Quorate.Gateway.DataApi;
+namespace Quorate.Gateway.Backends.DataApi;
 
 /// <summary>Authorizes, validates and runs the requests for the values, channels and locks of an attached system, for both REST and SignalR.</summary>
 internal sealed class SystemData(SystemSet systems, IOptions<GatewayOptions> options) : ISystemData

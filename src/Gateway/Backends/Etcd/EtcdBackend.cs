@@ -1,7 +1,8 @@
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Etcd;
+namespace Quorate.Gateway.Backends.Etcd;
 
 /// <summary>Composes the capabilities of an attached etcd.</summary>
 internal sealed class EtcdBackend : IBackend

@@ -2,9 +2,9 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Mvccpb;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Etcd;
+namespace Quorate.Gateway.Backends.Etcd;
 
 /// <summary>Lists and reads the keys of an etcd. Keys are ordered, so a listing counts a large folder and continues after it.</summary>
 internal sealed class EtcdKeyBrowser(EtcdConnection connection, Budget budget) : IKeyBrowser

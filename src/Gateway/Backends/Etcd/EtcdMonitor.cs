@@ -2,9 +2,10 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Mvccpb;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Etcd;
+namespace Quorate.Gateway.Backends.Etcd;
 
 /// <summary>An etcd. Its locks are keys <c>name/lease</c> under the prefixes of the option <c>locks</c>: the oldest of a name holds, the others wait.</summary>
 internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection connection, Budget budget) : ISystemMonitor

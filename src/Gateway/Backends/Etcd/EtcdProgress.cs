@@ -1,6 +1,6 @@
 using Quorate.Engines.Connections;
 
-namespace Quorate.Gateway.Etcd;
+namespace Quorate.Gateway.Backends.Etcd;
 
 /// <summary>Derives the condition of each etcd member from its own status, and from the leader's earlier index.</summary>
 internal sealed class EtcdProgress

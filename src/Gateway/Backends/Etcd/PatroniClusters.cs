@@ -1,9 +1,10 @@
 using Etcdserverpb;
 using Mvccpb;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Etcd;
+namespace Quorate.Gateway.Backends.Etcd;
 
 /// <summary>
 /// The PostgreSQL clusters that Patroni manages through etcd. Each has the keys <c>namespace/scope/leader</c>, <c>members/name</c> and

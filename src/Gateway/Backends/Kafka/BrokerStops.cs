@@ -1,6 +1,6 @@
 using Confluent.Kafka;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Derives the effect of stopping each broker from the in-sync replicas and the KRaft voters.</summary>
 internal sealed class BrokerStops

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Server.Platform;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <param name="MinInSync">The <c>min.insync.replicas</c> of the topics for which it is known.</param>
 /// <param name="Voters">The ids of the KRaft voters. It can be empty if no broker is one. Null if unknown.</param>

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
 using Commits = System.Collections.Generic.Dictionary<string, System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>>;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>A group as of its last poll.</summary>
 /// <param name="Description">Null if it could not be read.</param>

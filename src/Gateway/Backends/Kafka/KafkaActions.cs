@@ -1,11 +1,11 @@
 using System.Text;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.SchemaRegistry;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Plans the actions on a Kafka.</summary>
 internal sealed class KafkaActions(

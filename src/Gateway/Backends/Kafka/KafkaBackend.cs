@@ -1,9 +1,9 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.SchemaRegistry;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Composes the capabilities of an attached Kafka.</summary>
 internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend

@@ -1,9 +1,9 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Describes one topic or group on request. A part that cannot be read is a gap. Calls do not overlap.</summary>
 internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups) : ITopicCatalog

@@ -1,9 +1,9 @@
 using Confluent.Kafka.Admin;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>The checks that make a preview fail if its action is certain to fail.</summary>
 internal sealed class KafkaChecks(KafkaClient kafka, KafkaTopics topics)

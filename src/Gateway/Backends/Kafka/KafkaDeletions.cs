@@ -1,13 +1,12 @@
 using System.Globalization;
 using Confluent.Kafka.Admin;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Safeguards;
-using static Quorate.Gateway.Kafka.OffsetPreviews;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using static Quorate.Gateway.Backends.Kafka.OffsetPreviews;
 using Offsets = System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>
 /// Plans the deletion of records and of a topic. Neither deletes a record that its preview did not count.

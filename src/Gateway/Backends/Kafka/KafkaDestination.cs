@@ -1,10 +1,10 @@
 using System.Numerics;
 using System.Text;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>The rules that a topic applies to the messages it receives.</summary>
 /// <param name="settings">The topic's configuration; empty if it could not be read.</param>

@@ -1,9 +1,9 @@
 using System.Text;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Browses and searches a topic without joining a group. The result names every part of the topic that could not be read.</summary>
 internal sealed class KafkaInspector(KafkaTopics topics, IRecordLog log, IRecordDecoder decoder) : ISystemInspector

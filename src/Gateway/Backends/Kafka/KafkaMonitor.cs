@@ -1,7 +1,8 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Polls a Kafka. Commits are read before the ends of their partitions, so that a commit beyond the end is never an effect of timing.</summary>
 internal sealed class KafkaMonitor(

@@ -1,12 +1,12 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
-using static Quorate.Gateway.Kafka.OffsetPreviews;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using static Quorate.Gateway.Backends.Kafka.OffsetPreviews;
 using Offsets = System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Plans the reset, the undo and the deletion of a group's offsets, and the deletion of a group.</summary>
 internal sealed class KafkaOffsets(

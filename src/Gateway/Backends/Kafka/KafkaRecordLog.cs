@@ -1,9 +1,9 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>The data path of an attached Kafka. Its callers are bounded, so it does not use the request budget of monitoring.</summary>
 internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics, ReplicaPoller replicas)

@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Gateway.Backends.SchemaRegistry;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>
 /// A replay copies one message at a time, so it preserves their order and knows exactly where it failed. It then saves

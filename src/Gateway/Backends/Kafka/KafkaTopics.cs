@@ -1,9 +1,9 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <param name="Stable">The first offset of the oldest open transaction, or else <paramref name="High"/>.</param>
 internal readonly record struct OffsetRange(long Low, long Stable, long High);

@@ -1,9 +1,10 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Server.Platform;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>What a consumer would read first from some offset. Compaction, transaction markers and aborted records leave offsets without a record.</summary>
 /// <param name="Offset">The record's offset or, if there was none, the last stable offset at that time.</param>

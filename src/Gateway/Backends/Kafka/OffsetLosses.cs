@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using Offsets = System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>Counts the unread records of each group for a <see cref="LossGuard"/>.</summary>
 internal static class OffsetLosses

@@ -1,8 +1,8 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using Offsets = System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>The changes and sentences in the previews of Kafka's offset actions.</summary>
 internal static class OffsetPreviews

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Calls;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>
 /// Counts the dead letters that have not been replayed, from the same progress as <see cref="KafkaReplay"/>.

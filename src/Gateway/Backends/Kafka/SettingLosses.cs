@@ -1,8 +1,8 @@
 using System.Globalization;
-using Quorate.Gateway.Adapters;
-using static Quorate.Gateway.Safeguards.TopicRequests;
+using Quorate.Gateway.Backends.Adapters;
+using static Quorate.Server.Platform.Safeguards.TopicRequests;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <summary>All effective settings of a topic before and after a change. A null value is unknown.</summary>
 /// <param name="Names">The settings that the request names.</param>

@@ -1,8 +1,8 @@
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using Offsets = System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>;
 
-namespace Quorate.Gateway.Kafka;
+namespace Quorate.Gateway.Backends.Kafka;
 
 /// <param name="Members">Null if they are unknown.</param>
 internal sealed record TopicGroup(string Name, int? Members, Offsets Commits);

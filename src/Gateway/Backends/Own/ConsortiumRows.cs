@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Quorate.Server.Platform;
 
-namespace Quorate.Gateway.Own;
+namespace Quorate.Gateway.Backends.Own;
 
 /// <summary>The members of a cluster in Byzantine mode as rows. A faulty member's row is unhealthy before its alert fires.</summary>
 internal sealed class ConsortiumRows

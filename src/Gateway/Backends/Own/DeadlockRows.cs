@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Own;
+namespace Quorate.Gateway.Backends.Own;
 
 /// <summary>
 /// Marks the locks of recent deadlocks. A deadlock is broken immediately and its locks are usually free a moment later,

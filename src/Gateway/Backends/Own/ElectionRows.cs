@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Gateway.Elections;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Primitives.Elections;
 
-namespace Quorate.Gateway.Own;
+namespace Quorate.Gateway.Backends.Own;
 
 /// <summary>
 /// Lists the elections of applications as leaders. The rows are no part of a system's reading, so the rules and metrics

@@ -1,12 +1,12 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Locks;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Queues;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Replication;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Primitives.Locks;
+using Quorate.Server.Primitives.Queues;
+using Quorate.Server.Replication.ReadReplicas;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Own;
+namespace Quorate.Gateway.Backends.Own;
 
 /// <summary>Lists a region's own cluster as rows. It reads this gateway's mirror of the state, so it also works without a quorum.</summary>
 internal sealed class OwnCluster(

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Cluster;
+using Quorate.Server.Cluster.Nodes;
 
-namespace Quorate.Gateway.Own;
+namespace Quorate.Gateway.Backends.Own;
 
 /// <summary>Derives the timeline of a region's log from its replicated terms.</summary>
 internal sealed class RaftTimeline(ClusterClient cluster, LeaderObservations observations)

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// The shared locks of the .NET library DistributedLock. The readers of a lock are the set <c>name.readers</c>. Its writer is the string

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>What a poll read of one key: a lock, or a queue with its groups.</summary>
 internal sealed record KeyObservation(SystemLock? Lock, QueueObservation? Queue, IReadOnlyList<ReaderObservation> Groups)

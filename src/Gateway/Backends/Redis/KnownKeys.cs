@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// The names of one system's queues, or of its locks. Redis deletes an empty list and a released lock, so the gateway remembers their names and reads

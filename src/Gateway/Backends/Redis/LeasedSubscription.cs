@@ -1,8 +1,8 @@
 using System.Text;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// A subscription that Redis itself ends when the gateway stalls, so that messages do not pile up in its memory.

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>One line of CLUSTER NODES: <c>id ip:port@bus flags primary ping pong epoch link slot…</c>.</summary>
 /// <param name="Address">Null if the node has none.</param>

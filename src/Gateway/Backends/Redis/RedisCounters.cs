@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Distinguishes a counter from a string lock. Deleting a counter would make its application reuse ids or fencing tokens.</summary>
 internal static partial class RedisCounters

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>The <c>failover</c> action, which Sentinel executes.</summary>
 internal sealed class RedisFailover(RedisServers redis, RedisTopology topology)

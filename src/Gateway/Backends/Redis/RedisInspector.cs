@@ -1,10 +1,11 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Data;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Reads the value of a key, the slow log or the client list.</summary>
 internal sealed partial class RedisInspector(RedisServers redis, RedisTopology topology) : ISystemInspector

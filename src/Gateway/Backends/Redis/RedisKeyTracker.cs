@@ -1,9 +1,10 @@
 using System.Text;
 using System.Text.Unicode;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// Follows locks and queues. A scan discovers them, on a replica where there is one. Each poll then reads from the primary: the existing keys in turns,

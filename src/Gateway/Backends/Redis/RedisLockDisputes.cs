@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Merges the copies that the independent servers of a RedLock have of each lock, and reports copies with different owners.</summary>
 internal sealed class RedisLockDisputes

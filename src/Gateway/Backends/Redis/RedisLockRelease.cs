@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>The <c>release-lock</c> action.</summary>
 internal sealed class RedisLockRelease(RedisServers redis, RedisTopology topology, RedisLocks locks, RedisScripts scripts)

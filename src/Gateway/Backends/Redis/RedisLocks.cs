@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// A string lock contains its owner, as with SET NX and RedLock. A Redisson lock is a hash with a field <c>client:thread</c> for each owner, and a field

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// What gateways may take of one server's memory, under any eviction policy. Half of the budget is for the keys that

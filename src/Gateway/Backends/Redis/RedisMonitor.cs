@@ -1,6 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Data;
+using Quorate.Gateway.Backends.Redis.Jobs;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Polls the servers, then their keys, and then their job queues.</summary>
 internal sealed class RedisMonitor(

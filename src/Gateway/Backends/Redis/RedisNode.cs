@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>One Redis server or sentinel, as of the last poll.</summary>
 internal sealed class RedisNode(string address)

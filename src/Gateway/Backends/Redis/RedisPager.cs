@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// Reads collections in replies that are bounded in bytes. Redis limits a reply only by its number of elements, and does not

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Compares the primaries of the last poll with those that Sentinel names now.</summary>
 internal sealed class RedisPrimaryCheck(RedisServers redis, RedisTopology topology) : IPrimaryCheck

@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Safeguards;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>The <c>replay</c> and <c>publish</c> actions on streams and lists.</summary>
 internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopology topology, RedisScripts scripts)

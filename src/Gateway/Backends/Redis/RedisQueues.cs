@@ -1,7 +1,8 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>The lists and streams that the option <c>queues</c> selects. A sorted set is a queue only if that option selects it explicitly.</summary>
 internal sealed class RedisQueues(ConnectionString address, RedisServers redis, RedisStreams streams)

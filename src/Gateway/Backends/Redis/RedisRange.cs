@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <param name="Rows">
 /// For each element: the element, a member and its score, a field and its value, or an id and its fields.

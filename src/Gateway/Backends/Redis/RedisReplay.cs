@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Data;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Moves or copies the oldest messages of a stream or list. Each script handles one batch, which is bounded by bytes.</summary>
 internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, RedisNode server, string key, string to, bool isStream)

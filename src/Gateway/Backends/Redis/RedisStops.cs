@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Derives the effect of stopping each server or sentinel from the last poll.</summary>
 internal sealed class RedisStops(List<RedisNode> servers)

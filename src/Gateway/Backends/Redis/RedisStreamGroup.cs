@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>A consumer group's position in its stream. Redis counts added and read entries since version 7.0, and not in every case.</summary>
 /// <param name="Stream">The fields of XINFO STREAM.</param>

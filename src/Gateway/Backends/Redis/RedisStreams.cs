@@ -1,7 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>The lag of a consumer group is the entries that were not delivered to it yet, plus those that it has not acknowledged.</summary>
 internal sealed class RedisStreams(RedisServers redis)

@@ -1,7 +1,7 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>
 /// A Redis: one server, a primary with replicas, sentinels, a cluster, or the independent servers of a RedLock.

@@ -1,7 +1,6 @@
-using Quorate.Gateway.Adapters;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <param name="Cause">One of <see cref="SystemCauses"/>.</param>
 /// <param name="Why">A sentence that names the server.</param>

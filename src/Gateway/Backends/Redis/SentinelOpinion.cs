@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>What the sentinels currently report about a name. The former primary accepts writes for seconds after a failover.</summary>
 internal sealed record SentinelOpinion(string Primary, long Epoch, bool IsFailingOver)

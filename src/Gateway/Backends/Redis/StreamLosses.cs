@@ -1,7 +1,7 @@
 using System.Numerics;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>Says which consumer groups lose entries when entries are deleted from a stream.</summary>
 internal sealed class StreamLosses(RedisServers redis, string server, object key, List<Dictionary<string, string>> groups)

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>The existing queues, or the existing locks, of one primary. The scan adds candidates from its thread. Polls read them in turns.</summary>
 internal sealed class TrackedKeys

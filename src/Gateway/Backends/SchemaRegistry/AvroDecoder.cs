@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Converts Avro's binary encoding to JSON. A union is written as its value, so that the path of a field does not depend on the branch.</summary>
 internal sealed class AvroDecoder(WireReader data, BoundedJson json)

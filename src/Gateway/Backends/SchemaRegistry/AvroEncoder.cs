@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Converts JSON to Avro's binary encoding. It accepts what <see cref="AvroDecoder"/> writes.</summary>
 /// <param name="isDefault">

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>
 /// Builds the bytes of a valid Avro value, with zeros and empty strings. The decoder turns them into an example.

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <param name="kind">The name of a primitive or complex type, or <c>union</c>.</param>
 internal sealed class AvroType(string kind)

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Which branches of an Avro union a JSON value can stand for.</summary>
 internal static class AvroUnions

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Numerics;
 using System.Text.Encodings.Web;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>The JSON of one key or value. It limits the depth and the work, because a few bytes can describe an array of 2^60 nulls.</summary>
 /// <param name="budget">The initial limit of <see cref="Cost"/>.</param>

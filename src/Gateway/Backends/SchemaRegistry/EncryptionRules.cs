@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 internal sealed record SchemaRule(string? Type, List<string>? Tags, bool? Disabled);
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>A parsed schema with its references. Threads can share it. Data that does not fit causes an <see cref="InvalidDataException"/>.</summary>
 internal interface IRecordSchema

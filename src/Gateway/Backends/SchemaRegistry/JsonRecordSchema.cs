@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>
 /// A JSON Schema. Its records are JSON text, which is shown and produced as written.

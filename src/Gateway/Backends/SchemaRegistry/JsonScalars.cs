@@ -5,7 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Reads the scalars that Avro and Protobuf share from JSON. It never rounds or truncates.</summary>
 /// <remarks>Each method throws <see cref="InvalidDataException"/> with a rule that follows the field's name.</remarks>

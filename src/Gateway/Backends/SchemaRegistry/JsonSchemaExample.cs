@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>
 /// Derives an example from the common keywords of a JSON Schema. It does not follow a pattern or another schema.

@@ -1,6 +1,6 @@
 using Json.Schema;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>The specification measures a string in code points. JsonSchema.Net counts grapheme clusters.</summary>
 internal sealed class JsonSchemaLength(bool isMaximum) : IKeywordHandler

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Adds <see cref="JsonSchemaBounds"/> to each subschema, and converts drafts 4 to 7 to 2019-09.</summary>
 internal static class JsonSchemaRewriter

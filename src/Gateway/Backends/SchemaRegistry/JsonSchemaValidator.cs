@@ -4,7 +4,7 @@ using Json.Schema;
 using Json.Schema.Keywords;
 using Json.Schema.Keywords.Draft06;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Validates values with JsonSchema.Net. A reference resolves only to one of the given sources.</summary>
 internal sealed class JsonSchemaValidator

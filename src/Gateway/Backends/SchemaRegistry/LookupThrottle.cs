@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Limits failed lookups, because any record can begin with bytes that resemble a schema id. It also obeys <c>Retry-After</c>.</summary>
 internal sealed class LookupThrottle(TimeProvider time)

@@ -1,6 +1,6 @@
-using Fields = System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<Quorate.Gateway.SchemaRegistry.ProtoValue>>;
+using Fields = System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<Quorate.Gateway.Backends.SchemaRegistry.ProtoValue>>;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Converts Protobuf's binary encoding to JSON, with the schema's field names. A field that the schema lacks is written under its number.</summary>
 internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)

@@ -3,7 +3,7 @@ using Google.Protobuf.Reflection;
 using FieldPresence = Google.Protobuf.Reflection.FeatureSet.Types.FieldPresence;
 using Label = Google.Protobuf.Reflection.FieldDescriptorProto.Types.Label;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Reads the messages and enums of one file from its descriptor. Google.Protobuf parses the descriptor and limits its depth.</summary>
 internal sealed class ProtoDescriptors(FileDescriptorProto descriptor, ProtoTypes types)

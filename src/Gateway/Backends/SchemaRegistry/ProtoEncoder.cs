@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Converts JSON to Protobuf's binary encoding. It accepts what <see cref="ProtoDecoder"/> writes.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>
 /// Builds the bytes of a valid message in which each field has its zero. The decoder turns them into an example.

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>A Protobuf message or enum.</summary>
 internal class ProtoType(string name)

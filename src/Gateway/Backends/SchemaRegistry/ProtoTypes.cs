@@ -2,7 +2,7 @@ using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
 using Google.Type;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>The Protobuf types of one schema by their full names. The first definition of a name stays.</summary>
 internal sealed class ProtoTypes(SchemaSize size, ProtoTypes? inherited)

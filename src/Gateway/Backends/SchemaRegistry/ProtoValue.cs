@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>The wire types of Protobuf, by their numbers.</summary>
 internal enum WireType

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>What is wrong with one key or value.</summary>
 /// <param name="Rule">Follows the name of the data in a sentence. It quotes only the schema.</param>

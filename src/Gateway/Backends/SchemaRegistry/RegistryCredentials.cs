@@ -1,9 +1,9 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Serialization;
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Authenticates to a registry with a user and password, a fixed bearer token, or tokens from OAuth 2 client credentials.</summary>
 internal sealed class RegistryCredentials(ConnectionString address, TimeProvider time)

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Decodes keys and values in the framings of Confluent's serializers: with the schema id before the data, or in a header.</summary>
 internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Authentication;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>A failed request to the registry or its token endpoint. The message contains no credentials.</summary>
 internal sealed class RegistryException(string message) : Exception(message)

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Threading.RateLimiting;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Finds the subjects and schemas that a request names. It only reads from the registry.</summary>
 /// <remarks>Subjects are not cached, because a producer expects the version that it has just registered.</remarks>

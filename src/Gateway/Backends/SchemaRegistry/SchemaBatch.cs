@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Text.Json;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Encodes the keys and values of one produce request in Confluent's wire format.</summary>
 /// <param name="registry">Null if the system has no Schema Registry.</param>

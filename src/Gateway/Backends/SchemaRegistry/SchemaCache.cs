@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>The schemas of one registry. Lookups run in the background, and readers wait for them only while the registry responds promptly.</summary>
 /// <param name="load">Can throw only when it is cancelled.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>A key or a value in a topic's newest records.</summary>
 /// <param name="Type">The name of its type, or else of its format; null if no schema decodes it.</param>

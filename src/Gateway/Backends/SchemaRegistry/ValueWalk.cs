@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>
 /// An encoder's place in a JSON value. It names the field of an error, and limits the depth and the work.

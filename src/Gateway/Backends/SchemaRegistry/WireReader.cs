@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Reads the primitives that Avro and Protobuf share. It checks each length against the data, and throws <see cref="InvalidDataException"/>.</summary>
 internal sealed class WireReader(ReadOnlyMemory<byte> data)

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Backends.SchemaRegistry;
 
 /// <summary>Writes the primitives that Avro and Protobuf share.</summary>
 internal sealed class WireWriter

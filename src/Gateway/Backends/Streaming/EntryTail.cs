@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>Tails a Redis stream. The caller's positions are entry ids, and those of the <see cref="TailViewer"/> are offsets.</summary>
 internal static class EntryTail

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>Keeps the commits of a polling group from expiring, and reports those that have vanished or moved back.</summary>
 /// <remarks>The gateway is not a member of the group, so Kafka expires each partition's commit by its own age.</remarks>

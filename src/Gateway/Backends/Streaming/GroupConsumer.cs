@@ -1,8 +1,8 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Queues;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Queues;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>Delivers the records of a topic to a consumer group, at least once.</summary>
 /// <remarks>

@@ -1,15 +1,15 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Queues;
-using Quorate.Gateway.SchemaRegistry;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Queues;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>The routes that produce, consume and tail the records of an attached system.</summary>
 internal static class RecordEndpoints

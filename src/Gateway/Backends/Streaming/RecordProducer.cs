@@ -1,9 +1,9 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.SchemaRegistry;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.SchemaRegistry;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>Writes the records of one request. It validates all of them before it sends any.</summary>
 internal static class RecordProducer

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>Lets <c>id</c> take the <c>schemaId</c> that a record shows: a string with a number or a GUID.</summary>
 internal sealed class SchemaChoiceConverter : JsonConverter<SchemaChoice>

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Http;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Http;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>
 /// Reads one log for all its viewers, at the pace of the fastest one. Slower viewers read the batches that it retains.

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>What the gateways remember about a stream's group, so that they can report what Redis forgets.</summary>
 /// <param name="Acknowledged">The position after the last acknowledged entry.</param>

@@ -1,11 +1,11 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.SchemaRegistry;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.SchemaRegistry;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>The subjects of a Kafka topic in its system's Schema Registry. They are read-only.</summary>
 internal static class SubjectEndpoints

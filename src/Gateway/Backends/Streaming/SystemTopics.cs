@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.Caching.Memory;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.SchemaRegistry;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.SchemaRegistry;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>What the data requests for one attached system share on this gateway: their limits, recent metadata and the readers of tails.</summary>
 /// <param name="detached">Cancelled when the system is removed, or its connection string changes.</param>

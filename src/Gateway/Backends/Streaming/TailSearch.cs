@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>Selects the records of one tail, counts its progress, and knows where it ends.</summary>
 /// <exception cref="InvalidArgumentException">An option is not valid.</exception>

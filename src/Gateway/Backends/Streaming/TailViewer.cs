@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>One tail. It reads by itself while it is behind the <see cref="SharedReader"/>, and then follows that reader. It commits nothing.</summary>
 internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions options, Rights rights)

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Backends.Streaming;
 
 /// <summary>Admits the requests for a topic, over HTTP or SignalR.</summary>
 internal sealed class TopicAccess(SystemSet systems, IServiceProvider services) : IRecordTails

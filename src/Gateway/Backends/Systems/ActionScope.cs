@@ -1,9 +1,9 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>The objects that an action reads or changes. They decide who may run it.</summary>
 internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string target, SystemActionRequest request)

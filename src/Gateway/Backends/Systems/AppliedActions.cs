@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>An action that has changed an attached system.</summary>
 /// <param name="Actor">Null without authentication.</param>

@@ -1,10 +1,10 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>The download of the jobs that a deletion would remove.</summary>
 internal static class JobExportEndpoints

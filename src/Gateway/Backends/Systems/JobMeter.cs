@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>The metrics of job queues. A value that is not available has no series. Outages are treated as in <see cref="SystemMeter"/>.</summary>
 internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjectInstruments

@@ -1,11 +1,11 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using static Quorate.Gateway.Systems.JobEndpoints;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using static Quorate.Gateway.Backends.Systems.JobEndpoints;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Failures, schedules and workers across the job queues of a system.</summary>
 internal static class JobSystemEndpoints

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Keeps the names of known queues and locks in the replicated state, so that they outlast a restart and all gateways share them.</summary>
 internal sealed class KeyMemoryStore(ClusterClient cluster, TimeProvider time)

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>
 /// Replicates one kind of observations of the attached systems, so that all gateways make the same statements, also

@@ -1,9 +1,8 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Own;
+using Quorate.Gateway.Backends.Own;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Records the trends of a region's own queues, read replicas and links, also without a viewer.</summary>
 internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, TrendSet trends, TimeProvider time)

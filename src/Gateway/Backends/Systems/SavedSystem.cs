@@ -1,6 +1,6 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>What a gateway has observed of one system over time. Members can be added but not renamed.</summary>
 /// <param name="Address">A hash of the system's address, because a name can be reused for another server.</param>

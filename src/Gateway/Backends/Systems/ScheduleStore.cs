@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>
 /// Keeps the long pauses of scheduled readers in the replicated state. Learning one takes two cycles, which a new gateway would

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>
 /// Tells an edited system from another one with the same name. An identity is a list of short hashes.

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>The load of each server of an attached Redis. A value that is not known has no measurement, which the archive shows as a gap.</summary>
 internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IObjectInstruments

@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Copies the progress of actions on jobs to the replicated state, so that every gateway can report it.</summary>
 /// <param name="audit">Null without authentication.</param>

@@ -1,6 +1,6 @@
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Replaces the masks of an edited connection string by the stored secrets, unless a secret would reach another server.</summary>
 internal static class StoredSecrets

@@ -1,8 +1,8 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Checks the caller's grants and the option <c>allow</c> before a request for a topic, key, channel or lock of an attached system.</summary>
 internal static class SystemAccess

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Applies a system that another gateway has just added, edited or removed, before a request uses it.</summary>
 internal static class SystemCatchUp

@@ -2,13 +2,14 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Definitions;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Adds, tests and removes attached systems.</summary>
 internal static class SystemEndpoints

@@ -1,10 +1,10 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Own;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Own;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>The Redis, Kafka and etcd beside the cluster: over the API, live, and as metrics, which also takes them to the archive.</summary>
 internal static class SystemFeature

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>
 /// The metrics of external systems. A system that does not respond has no tracked series, because old values would look current. Rules continue to see

@@ -1,7 +1,11 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Gateway.Backends.Systems.Assessment.Coverage;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>A row, and the assessment from which it was built.</summary>
 internal sealed record Assessed<TRow, TAssessment>(TRow Row, TAssessment Assessment);

@@ -1,15 +1,16 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Own;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Own;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 using Quorate.Node;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>The systems of a region: its own cluster, those that the configuration names, and those that were added over the API.</summary>
 internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadPolicies

@@ -1,8 +1,12 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Gateway.Backends.Systems.Assessment.Coverage;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>
 /// Holds the memory of one attached system between its polls, and exchanges parts of it with the other gateways.

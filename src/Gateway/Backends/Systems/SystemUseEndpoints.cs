@@ -1,15 +1,16 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Engines.Connections;
 using Quorate.Engines.Logs;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using static Quorate.Gateway.Safeguards.ActionRequests;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using static Quorate.Server.Platform.Safeguards.ActionRequests;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Looking into a system, and acting on it.</summary>
 internal static class SystemUseEndpoints

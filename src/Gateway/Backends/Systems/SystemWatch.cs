@@ -1,12 +1,13 @@
 using System.Runtime;
 using System.Threading.RateLimiting;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Logs.Connections;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Polls one system: often while somebody looks, seldom otherwise, and less the longer it takes to answer. Viewers get the last reading, and cost it nothing.</summary>
 internal sealed class SystemWatch : IAsyncDisposable

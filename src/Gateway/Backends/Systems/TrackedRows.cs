@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems;
 
 /// <summary>Chooses the rows that have series once for each poll, instead of for each metric in each second.</summary>
 internal sealed class TrackedRows<TRow>(PinnedObjects pinned, Func<SystemPicture, IEnumerable<TRow>> choose)

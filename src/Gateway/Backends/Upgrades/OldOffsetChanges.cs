@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Upgrades;
+namespace Quorate.Gateway.Backends.Upgrades;
 
 /// <summary>Release 0.4.0 stored only the last change of a group's offsets, under a name with the system's address.</summary>
 internal static class OldOffsetChanges

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <summary>A commitment to the headers of consecutive blocks. docs/adr/0034-anchoring.md describes its encoding.</summary>
 /// <param name="Header">The hash of the last header.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <param name="Anchors">In the order of mining.</param>
 /// <param name="IsLagging">The endpoint's logs omit the account's newest anchors.</param>

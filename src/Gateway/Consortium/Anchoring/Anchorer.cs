@@ -3,10 +3,11 @@ using System.Numerics;
 using Nethereum.Signer;
 using Nethereum.Util;
 using Quorate.Byzantine;
-using Quorate.Gateway.Consortium;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Consortium.Governance;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <summary>
 /// Posts an anchor for the new blocks at each interval. The EVM chain is the only record of what is anchored, so a restart or a reorganization needs no

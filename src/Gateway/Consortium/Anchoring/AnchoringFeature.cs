@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Consortium;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Consortium.Governance;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <summary>Anchoring to an EVM chain. Methods that name <see cref="Anchorer"/> are not inlined, so that only a gateway that anchors loads it.</summary>
 internal static class AnchoringFeature

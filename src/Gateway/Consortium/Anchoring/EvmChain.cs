@@ -3,7 +3,7 @@ using System.Text;
 using Nethereum.Util;
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <summary>A request to the EVM chain failed. The message contains no part of the URL.</summary>
 internal sealed class EvmChainException(string message, bool isRejection = false) : Exception(message)

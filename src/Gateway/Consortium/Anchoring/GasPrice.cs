@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <summary>What the gateway offers for a unit of gas, in wei.</summary>
 internal static class GasPrice

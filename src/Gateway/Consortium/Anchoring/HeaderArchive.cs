@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 using Quorate.Node.Storage;
 using Quorate.Tendermint.Chain;
 
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <summary>
 /// A ring buffer on disk with the hashes of recent headers. Under load, a member trims blocks sooner than they are anchored. Each slot holds a height

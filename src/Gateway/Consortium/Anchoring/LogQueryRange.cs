@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Anchoring;
+namespace Quorate.Gateway.Consortium.Anchoring;
 
 /// <summary>The number of blocks in a log query. A transient error looks like a limit, so a longer range is tried again after some accepted queries.</summary>
 internal sealed class LogQueryRange

@@ -2,8 +2,9 @@ using System.Diagnostics;
 using System.Threading.Channels;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
+using Quorate.Server.Primitives.Procedures;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Gateway.Consortium.Procedures;
 
 /// <summary>One member's part in the calls of the others: it runs each call that waits for confirmation, and votes on it.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Procedures;
+using Quorate.Server.Primitives.Procedures;
+
+namespace Quorate.Gateway.Consortium.Procedures;
 
 /// <summary>Keeps a <see cref="CallChecker"/> running for each member in this process. It is registered only in Byzantine mode.</summary>
 internal sealed class CallCheckers(IConsortium consortium, ProcedureRuntime runtime, ILogger<CallChecker> logger) : BackgroundService

@@ -1,7 +1,8 @@
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
+using Quorate.Server.Primitives.Procedures;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Gateway.Consortium.Procedures;
 
 /// <summary>The commit strategy of Byzantine mode. A procedure call waits for the <see cref="CallChecker"/> of other members.</summary>
 internal sealed class ConfirmedCommits(ClusterClient cluster, IConsortium consortium) : ICommitStrategy

@@ -1,7 +1,8 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Views;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>An open alert in one round.</summary>
 /// <param name="Verdict">Null if its problem is absent.</param>

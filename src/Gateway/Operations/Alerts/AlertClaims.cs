@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 internal enum Claim
 {

@@ -1,17 +1,17 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Timeline;
-using Quorate.Gateway.Views;
-using static Quorate.Gateway.Alerts.AlertRequests;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Cluster.Timeline;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
+using static Quorate.Gateway.Operations.Alerts.AlertRequests;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Alerts and silences. No operation here needs a quorum.</summary>
 internal static class AlertEndpoints

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// The entries of an alert in timelines, in the list of changes and on charts. They are dated when the problem began

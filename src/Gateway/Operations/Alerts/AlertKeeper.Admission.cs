@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// Begins the alerts that <see cref="AlertAdmission"/> chooses, and ends those that make room for them.

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Follows what this gateway sees of each alert's problem: its present values, its peak and its end.</summary>
 internal sealed partial class AlertKeeper

@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Cluster.Gateways;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// Moves the alerts of a region from pending to firing to resolved. Gateways see some things differently, so one gateway owns

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// The alerts and silences of a region, in the replicated state. Every change is a compare-and-swap, so that one gateway makes it. A change that the

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// An alert as gateways share it. An earlier release drops the members that it lacks when it writes a record.

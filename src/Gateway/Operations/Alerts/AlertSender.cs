@@ -1,8 +1,8 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// Delivers the queued notifications, retries failed ones, and records in each alert what a channel has received.

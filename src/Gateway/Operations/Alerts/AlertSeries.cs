@@ -1,7 +1,8 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Lists the series that the rules evaluate, and the objects whose history the alerts' charts need.</summary>
 internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISeriesDemand

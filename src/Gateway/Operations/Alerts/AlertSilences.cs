@@ -1,6 +1,6 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// Decides which silences of a region apply. A silence of an incident applies while that incident is open, also after it reopens.

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Timeline;
+using Quorate.Server.Cluster.Timeline;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Adds the start and the end of each alert to this gateway's timeline, once.</summary>
 internal sealed class AlertTimeline(ChangeFeed feed, TimelineStore timeline, GatewayId gateway, TimeProvider time)

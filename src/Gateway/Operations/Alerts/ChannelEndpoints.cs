@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Views;
 using Quorate.Node;
-using static Quorate.Gateway.Alerts.AlertRequests;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using static Quorate.Gateway.Operations.Alerts.AlertRequests;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 internal static class ChannelEndpoints
 {

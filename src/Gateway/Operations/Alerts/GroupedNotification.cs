@@ -1,8 +1,8 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Notifications;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Composes the notification for a group of alerts.</summary>
 internal static class GroupedNotification
@@ -59,7 +59,7 @@ internal static class GroupedNotification
         var problem = new HealthProblem(
             ProblemKinds.Custom, ProblemSeverities.Info, "test", now, null, null, $"{account} is testing this channel.", "No action is needed.")
         { Region = region };
-        return Describe(ProblemGrouping.Group([problem])[0], [new(Records.RecordRow.KeyOf(now.UtcTicks), "test", AlertStates.Firing, problem, null)], origin);
+        return Describe(ProblemGrouping.Group([problem])[0], [new(Server.Platform.Records.RecordRow.KeyOf(now.UtcTicks), "test", AlertStates.Firing, problem, null)], origin);
     }
 
     public static string Describe(IncidentEntry repair) =>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>The incidents as earlier rounds have stored them.</summary>
 internal interface IIncidentLookup

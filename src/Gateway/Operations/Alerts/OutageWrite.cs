@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>A write that operators need during an outage. If the cluster cannot store it, the gateway applies it locally and replicates it later.</summary>
 internal static class OutageWrite

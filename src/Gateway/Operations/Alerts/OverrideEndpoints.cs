@@ -1,11 +1,10 @@
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Api.Input;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Server.Platform.Permissions;
 using static System.FormattableString;
-using static Quorate.Gateway.Alerts.AlertRequests;
+using static Quorate.Gateway.Operations.Alerts.AlertRequests;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Changes the overrides of built-in rules. <see cref="RuleEndpoints"/> lists them with their rules.</summary>
 internal static class OverrideEndpoints

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Applies an override to the facts of the latest round, to find the alerts that it ends.</summary>
 internal sealed class OverridePreview(HealthMonitor health, AlertKeeper keeper)

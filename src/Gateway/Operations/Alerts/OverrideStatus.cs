@@ -1,10 +1,11 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Workflows;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Workflows;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Finds out whether an override matches any object, including the objects that have no problem.</summary>
 internal sealed class OverrideStatus(

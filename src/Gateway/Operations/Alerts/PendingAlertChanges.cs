@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 internal sealed record PendingAcknowledgement(string AlertId, string By, DateTimeOffset At);
 

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>The time for which this gateway has not found the problem of an alert.</summary>
 /// <param name="Ending">What the facts showed in the first round.</param>

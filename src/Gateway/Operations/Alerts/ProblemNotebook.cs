@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>
 /// Shares the notes of the problems that have no alert. Without them, a restarted gateway would take those problems

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Notifications;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>A change of an alert that a channel has not received.</summary>
 /// <param name="View">Has the incident's id, and the alert's current values or its outcome.</param>

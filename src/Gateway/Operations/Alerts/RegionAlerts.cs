@@ -1,6 +1,6 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>The alerts of one region after a round has updated them.</summary>
 /// <param name="IsCurrent">Whether the mirror follows a leader. Only then does a missing alert prove anything.</param>

@@ -1,15 +1,14 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.Input;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
-using static Quorate.Gateway.Alerts.AlertRequests;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.History;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
+using static Quorate.Gateway.Operations.Alerts.AlertRequests;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 internal static class RuleEndpoints
 {

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Operations.Alerts;
 
 /// <summary>Replays a rule over archived points. A point has only the extremes of its interval, so the result is an estimate.</summary>
 internal static class RulePreview

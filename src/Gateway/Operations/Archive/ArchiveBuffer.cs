@@ -1,8 +1,9 @@
 using System.IO.Compression;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>
 /// Batches on disk, a file each. Those that were written stay as long as there is room, so that a database that was restored from a backup gets them again. When the buffer is full

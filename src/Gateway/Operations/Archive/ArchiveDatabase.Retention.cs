@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive.Blocks;
+
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>
 /// Deletes expired history by a <see cref="RetentionClock"/> for each retention period. The clocks are rows of

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>Merges pending batches into the blocks of every tier.</summary>
 internal abstract partial class ArchiveDatabase

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive.Blocks;
+
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>Reads series from blocks and from pending batches.</summary>
 internal abstract partial class ArchiveDatabase

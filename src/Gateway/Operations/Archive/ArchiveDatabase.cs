@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>The archive's queries and its write transaction. SQLite implements them with ADO.NET, and PostgreSQL with EF Core.</summary>
 internal abstract partial class ArchiveDatabase : IAsyncDisposable

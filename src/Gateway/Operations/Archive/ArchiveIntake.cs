@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>What waits in memory for the next batch. Whoever adds to it never waits for a disk or a database; beyond its bound things are counted and dropped.</summary>
 internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter

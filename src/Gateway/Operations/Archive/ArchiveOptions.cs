@@ -1,7 +1,8 @@
 using Npgsql;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <param name="Connection">Of a PostgreSQL, read for each use so that a new password needs no restart; null: SQLite in <paramref name="Directory"/>.</param>
 /// <param name="Interval">How often what was measured goes to the buffer, and from there to the database.</param>

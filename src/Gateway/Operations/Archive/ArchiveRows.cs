@@ -1,6 +1,6 @@
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <param name="Id">A hash of region and text: gateways agree on it without asking.</param>
 /// <param name="Text">The name with its labels.</param>

@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Operations.Archive.PostgreSql;
+using Quorate.Gateway.Operations.Archive.Sqlite;
+using Quorate.Gateway.Operations.Upgrades;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>The database does not answer, or refuses.</summary>
 internal sealed class ArchiveException(string message, Exception? cause = null) : Exception(message, cause);

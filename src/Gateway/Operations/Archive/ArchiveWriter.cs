@@ -1,11 +1,11 @@
 using System.Threading.Channels;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>
 /// Two loops that never wait for each other: one moves the intake to the buffer on disk, the other the buffer to the database. Gateways that share a database take turns by an

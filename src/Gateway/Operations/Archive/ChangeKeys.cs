@@ -1,7 +1,7 @@
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>
 /// The key under which the archive stores a change. A change that is replayed or reported by several gateways has one key and is stored once.

@@ -1,7 +1,8 @@
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>A row of the archive that cannot be read. It costs only its own contents.</summary>
 /// <param name="Key">Its primary key, as an SQL condition.</param>

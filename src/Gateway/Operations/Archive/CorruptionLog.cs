@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>Logs each corrupt row of the archive once, and annotates the gap that it leaves.</summary>
 internal sealed partial class CorruptionLog(ArchiveIntake intake, string region, TimeProvider time, ILogger logger)

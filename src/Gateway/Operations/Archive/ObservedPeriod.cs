@@ -1,6 +1,6 @@
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>
 /// A period of which one gateway has received every log entry. It ends at the time of its record. The archive lacks the

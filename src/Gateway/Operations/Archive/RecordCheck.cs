@@ -1,6 +1,6 @@
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>
 /// Checks records before any reader gets them. They have no checksum, because all releases parse their body.

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>Selects records of one kind and region, ordered by time and then by the bytes of the key.</summary>
 /// <param name="From">In Unix milliseconds, inclusive.</param>

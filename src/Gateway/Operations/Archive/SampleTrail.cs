@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive;
 
 /// <summary>A series that <see cref="ArchiveIntake"/> collects. Its caller keeps it between samples.</summary>
 internal sealed class IntakeSeries(string region, string text)

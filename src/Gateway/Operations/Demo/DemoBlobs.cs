@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
-using Quorate.Gateway.Blobs;
+using Quorate.Server.Replication.Blobs;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>Pictures of the demo's products, and films of its workshop that arrive slowly. The same content every time, so that disks do not fill.</summary>
 internal sealed class DemoBlobs(BlobReceiver receiver)

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Cache;
-using Quorate.Gateway.Cache;
+using Quorate.Server.Primitives.Cache;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>The shop's customers look at products, some far more than others; what the cache lacks is fetched and put there.</summary>
 internal sealed class DemoCache(CacheService cache)

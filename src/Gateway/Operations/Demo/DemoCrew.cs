@@ -2,7 +2,7 @@ using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>The shop's crew: who runs the nightly report is elected, and what happens in the shop is told on the event bus.</summary>
 internal sealed class DemoCrew(Func<Command, CancellationToken, Task<CommandResult>> execute)

@@ -2,7 +2,7 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Replication;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>The customers of the demo's shop: documents that change, and now and then go and come back.</summary>
 internal sealed class DemoDocuments(Func<Command, CancellationToken, Task<CommandResult>> execute, string region)

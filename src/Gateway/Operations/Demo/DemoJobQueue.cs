@@ -1,7 +1,7 @@
 using System.Text;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>The producer and the only worker of a sample queue in the key layout of BullMQ. The worker completes every job, including retried ones.</summary>
 internal sealed class DemoJobQueue(ConnectionMultiplexer connection, string name) : IAsyncDisposable

@@ -1,8 +1,8 @@
 using System.ComponentModel;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>Attaches a Redis with sample job queues if <c>redis-server</c> is installed. The gateway's start does not wait for it.</summary>
 internal sealed partial class DemoJobs(SystemSet systems, ILogger<DemoJobs> logger) : BackgroundService

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>
 /// The shop's queues: orders of several priorities that two packers keep up with, mails of which some never arrive and become dead,

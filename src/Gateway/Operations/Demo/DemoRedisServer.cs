@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>A private <c>redis-server</c> on a free loopback port. It stores nothing on disk, and ends when the gateway does.</summary>
 internal sealed class DemoRedisServer : IAsyncDisposable

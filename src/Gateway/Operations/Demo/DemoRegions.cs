@@ -2,9 +2,9 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>The demo's work in the regions other than the first, and the concurrent writes that cause conflicts between regions.</summary>
 internal sealed class DemoRegions(RegionSet regions)

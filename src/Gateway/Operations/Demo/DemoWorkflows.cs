@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Workflows;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>Order fulfilment as a saga. Some payments need a retry, and some shipments fail, which refunds the payment and releases the stock.</summary>
 internal sealed class DemoWorkflows(Func<Command, CancellationToken, Task<CommandResult>> execute)

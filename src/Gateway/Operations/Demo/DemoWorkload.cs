@@ -1,12 +1,12 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Blobs;
-using Quorate.Gateway.Cache;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Primitives.Cache;
+using Quorate.Server.Replication.Blobs;
 
-namespace Quorate.Gateway.Demo;
+namespace Quorate.Gateway.Operations.Demo;
 
 /// <summary>
 /// A sample workload for newcomers, started with <c>--demo</c>: a small shop whose workers write stock levels, share locks, work off queues, and

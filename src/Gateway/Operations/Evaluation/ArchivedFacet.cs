@@ -1,6 +1,6 @@
 using System.IO.Compression;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>One facet of one region, as the archive stores it.</summary>
 /// <param name="Topology">Only with the members of a region in this process.</param>

@@ -1,7 +1,10 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>Applies the dormant problems of one evaluation to the rows and counts that the systems report.</summary>
 internal sealed class Dormancy(HealthEvaluation evaluation)

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>Evaluates the lag rows in the description of a Kafka topic or group, as the list of lag does.</summary>
 internal static class EvaluatedGroups

@@ -1,16 +1,16 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Queues;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.History;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
+using Quorate.Server.Primitives.Queues;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>The evaluated rows of all systems. These routes work without a quorum.</summary>
 internal static class EvaluationEndpoints

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>The evaluated state of one facet in one or more regions.</summary>
 /// <param name="Rows">In the order of <see cref="KeyOf"/>.</param>

@@ -1,12 +1,12 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Own;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Own;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>
 /// Applies the verdicts of the health rules to the rows of a region that this process serves. It works only on request, and callers share each result.

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>Reads evaluated rows from the gateways of remote regions, and keeps the last known rows while a region is unreachable.</summary>
 internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvider time)

@@ -1,11 +1,11 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.History;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>Archives the evaluated rows of every region with each snapshot of the overview, and reads them as <see cref="StateEvaluator"/> does.</summary>
 internal sealed class RowHistory(

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>
 /// Adds to a row what no poll can know: the alerts on its object, and that its reading has become too old. Neither

@@ -1,8 +1,9 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>Adds the history to the trends of a response. It is too large for the rows outside the page.</summary>
 internal sealed class Sparklines(RegionSet regions, RegionServices services, TimeProvider time)

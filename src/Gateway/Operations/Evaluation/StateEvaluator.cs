@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>The single source of row states: the evaluated rows and problems of every region and system. Results are not filtered by permissions.</summary>
 internal sealed class StateEvaluator(RegionSet regions, RegionServices services, RemoteRegionReader remote)

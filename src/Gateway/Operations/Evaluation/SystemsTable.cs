@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>The search and sort columns of one facet.</summary>
 internal sealed class SystemsTable<TRow> : ITable<TRow>

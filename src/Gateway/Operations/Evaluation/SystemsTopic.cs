@@ -1,8 +1,8 @@
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>
 /// The views of the systems, with dormancy applied. The rules run after a poll has published its view, so the topic

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>Replaces the partitions of each topic with one row.</summary>
 internal static class TopicLeaders

@@ -1,12 +1,12 @@
 using System.IO.Compression;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Archive;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Evaluation;
+namespace Quorate.Gateway.Operations.Evaluation;
 
 /// <summary>
 /// Keeps a region's tracks and leader changes across a restart. It saves them each minute and at a stop, in a file and

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>The rules that apply now. During a replay the mirror has past versions of them, so the gateway uses those that it last knew.</summary>
 internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)

@@ -1,6 +1,6 @@
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>Builds the evidence of alerts, and describes the rows of attached systems.</summary>
 internal static class AlertFigures

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>Opens the files in <c>alert-state</c>, which hold what a region's alerts need while the replicated state is unavailable.</summary>
 internal sealed partial class AlertFiles(Region region, ILogger<AlertFiles> logger)

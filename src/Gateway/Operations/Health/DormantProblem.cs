@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>A problem of an attached system that has had no activity behind it for a long time.</summary>
 /// <param name="IdleSince">The latest time at which there can have been any activity.</param>

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Server.Platform.Metrics;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>What a rule reports about one object.</summary>
 /// <param name="Since">Null if the facts do not say: the problem then dates from its first finding.</param>

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>A problem that a rule finds now, or whose end the rule cannot confirm.</summary>
 /// <param name="Fires">It has lasted as long as the rule asks for.</param>

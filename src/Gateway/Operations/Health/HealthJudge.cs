@@ -1,4 +1,7 @@
-namespace Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Rules;
+
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>The input of one evaluation.</summary>
 /// <param name="Areas">The facts that are available. The rules of every other area are unknown.</param>

@@ -1,7 +1,8 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>Evaluates the health rules of a region, and publishes the problems when they change.</summary>
 internal sealed class HealthMonitor(

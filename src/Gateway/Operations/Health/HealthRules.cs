@@ -1,7 +1,8 @@
 using System.Reflection;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health.Rules;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>A group of rules that share their facts. Each rule is a static method from those facts to findings.</summary>
 internal interface IRuleArea

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>
 /// Remembers the highest value that a rule has compared with its threshold during an alert. The alert's peak is often

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>Follows the files with this gateway's certificates and secrets as its connections do: it knows what is in use, and logs a renewal that has failed.</summary>
 internal sealed class OwnCertificates : IDisposable

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>
 /// Provides <c>quorate_problem_objects</c>, whose labels let a Prometheus alert name its object and link to the runbook.

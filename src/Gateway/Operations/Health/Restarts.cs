@@ -1,6 +1,7 @@
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health.Rules;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>Remembers since when objects have been in a state that a restart can explain.</summary>
 internal sealed class Restarts

@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Server.Cluster.Timeline;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>The rules in force: those built in, as somebody tuned them, and those that somebody wrote.</summary>
 internal static class RuleBook

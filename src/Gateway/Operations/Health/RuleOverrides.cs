@@ -1,7 +1,7 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>Stores the overrides of built-in rules, and decides which threshold and delay apply to an object.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>A period in which the gateway did not run.</summary>
 internal sealed record Stall(DateTimeOffset EndedAt, TimeSpan Length)

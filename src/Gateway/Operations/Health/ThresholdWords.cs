@@ -1,6 +1,6 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>
 /// Words the finding of a custom rule as a sentence. It begins with the rule's name, which mail filters match. The problem's subject and detail keep the

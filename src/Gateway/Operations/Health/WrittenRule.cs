@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health;
 
 /// <summary>The stored form of a custom rule, or of a changed built-in rule.</summary>
 /// <param name="Expression">Null for the default of a built-in rule.</param>

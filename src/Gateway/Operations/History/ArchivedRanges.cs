@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>A record passes the recorder, the intake and the buffer before it is in the database.</summary>
 internal sealed class ArchivedRanges(ArchiveIntake intake, ArchiveWriter writer, ArchiveStore store) : IArchivedRanges

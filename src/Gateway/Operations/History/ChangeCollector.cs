@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>Puts into words what happens too often for the timeline: changes of keys and queues. Every method is called with the mirror locked.</summary>
 internal sealed class ChangeCollector

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.Blocks;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>The part of a chart's range that a corrupt block covers.</summary>
 /// <param name="From">In Unix seconds, inclusive.</param>

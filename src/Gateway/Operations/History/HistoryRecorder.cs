@@ -1,16 +1,16 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Events;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Settings;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Archive;
 using Quorate.Node.Storage;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Cluster.Settings;
+using Quorate.Server.Cluster.Timeline;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Records;
+using Quorate.Server.Primitives.Events;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>Hands to the archive, once a second, what a region measured and what happened there. What is heard again after a restart has the same natural keys.</summary>
 internal sealed class HistoryRecorder(

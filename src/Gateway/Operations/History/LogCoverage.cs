@@ -1,7 +1,7 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>
 /// Tracks the <see cref="ObservedPeriod"/> of this gateway. A snapshot ends it, because a snapshot has no changes.

@@ -1,11 +1,11 @@
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>
 /// Topology, locks, queues and open conflicts minute by minute: a whole picture each hour, so that a lost minute costs no more, then what changed.

@@ -1,9 +1,9 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>
 /// Finds the snapshot that describes a point in time. A snapshot is valid until the next one, but only while its gateway kept running. This service

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>Explains why a chart has no data, or has data for only part of the recorded time.</summary>
 internal static class SeriesAbsence

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>Reads all series of a query in the order of their names, in batches that bound the memory.</summary>
 internal sealed class SeriesExport

@@ -1,12 +1,12 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>Which lines of a chart are asked for, and how finely.</summary>
 internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From, DateTimeOffset To, int Width) : IBindable<SeriesQuery>

@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>
 /// Archives a region's samples. Those of attached systems have the times of their readings, because gateways poll at

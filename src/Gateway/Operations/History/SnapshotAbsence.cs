@@ -1,6 +1,6 @@
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive;
 
-namespace Quorate.Gateway.History;
+namespace Quorate.Gateway.Operations.History;
 
 /// <summary>Explains why the archive has no snapshot for a point in time.</summary>
 internal static class SnapshotAbsence

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Decides whether an incident is acknowledged, for the API, the console and the channels alike.</summary>
 internal static class AcknowledgementRule

@@ -1,15 +1,15 @@
 using System.Text;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Audit;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
+using Quorate.Server.Security.Audit;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// Archives what a timeline needs and the list of changes lacks: the leader changes of attached systems, the holders and

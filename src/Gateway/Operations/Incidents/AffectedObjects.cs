@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Decides which timeline entries are about the objects of some alerts.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Reduces the overlapping sources of a timeline to one entry for each thing that happened.</summary>
 internal static class EntryMerging

@@ -1,10 +1,11 @@
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// Reads the most frequent errors of a problem's failed jobs or runs. Of a wave, it reads only that wave's.

@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
-using Quorate.Gateway.Health;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 internal sealed record IncidentAcknowledgement(DateTimeOffset At, string By, string? Reason);
 

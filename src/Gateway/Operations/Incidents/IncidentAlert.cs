@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health.Rules;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>An alert in a stored incident. Its view has the values with which it fired, and its peak.</summary>
 /// <param name="Version">Counts the changes of the alert, so that gateways can merge their copies without comparing clocks.</param>

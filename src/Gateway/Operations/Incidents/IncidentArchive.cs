@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// Resolved incidents in the archive. Records are immutable, so each version of an incident is a record at the incident's end, and a reader merges them.

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Decides which incident a firing alert joins. An alert is assigned once, and stays in its incident.</summary>
 internal static class IncidentAssignment

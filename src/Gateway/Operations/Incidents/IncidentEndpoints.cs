@@ -1,19 +1,19 @@
 using System.Text;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Incidents as an API resource. No route needs a quorum.</summary>
 internal static class IncidentEndpoints

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Converts alerts, events and audit entries to timeline entries. All of them are only nearby, unless the timeline marks them as its own.</summary>
 internal static class IncidentEntries

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Finds the incidents of alerts, as they were at one time.</summary>
 internal sealed class IncidentIndex(IEnumerable<Incident> incidents)

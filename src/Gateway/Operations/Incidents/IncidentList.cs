@@ -1,10 +1,10 @@
 using Microsoft.AspNetCore.Http.Extensions;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Reads incidents from this gateway, from the archive, and from the gateways of regions that other processes serve.</summary>
 internal sealed class IncidentList(IncidentStore store, IncidentArchive archive, IncidentViews views, RegionSet regions, RegionsElsewhere elsewhere)

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Finds the repairs of alerts: the actions that changed an alert's object while its problem lasted.</summary>
 internal sealed class IncidentRepairs(NearbyEntries nearby, IReadOnlyList<MonitoredRegion> regions)

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Exchanges incidents with other gateways through the replicated state of the process's first region.</summary>
 internal sealed partial class IncidentReplicator(

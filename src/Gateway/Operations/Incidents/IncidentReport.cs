@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using static Quorate.Gateway.Alerts.GroupedNotification;
+using static Quorate.Gateway.Operations.Alerts.GroupedNotification;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Writes an incident as GitHub Flavored Markdown. Names, messages and notes are escaped, so that they add no markup, links or mentions.</summary>
 internal static partial class IncidentReport

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Operations.Alerts;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// A silence that applied to an incident. The cluster deletes a silence when it ends, so the incident has a copy.

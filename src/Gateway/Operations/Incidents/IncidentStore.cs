@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <param name="IsReplicated">Whether the replicated state has this version.</param>
 internal sealed record StoredIncident(Incident Incident, bool IsReplicated);

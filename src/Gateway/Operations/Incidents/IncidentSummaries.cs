@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Chooses what the title of an incident names: what fires now, or else all that has failed.</summary>
 internal sealed class IncidentSummaries(IncidentTracker tracker, IncidentStore store)

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Builds one timeline from an incident's own entries and from what happened nearby.</summary>
 internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore store, TimeProvider time)

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>The topic <c>incidents</c>. Each subscriber has an instance, because an incident's summary depends on the alerts that it may read.</summary>
 internal sealed class IncidentTopics(IncidentStore store, IncidentViews views, ChangeFeed feed) : IRestrictedTopicFamily

@@ -1,9 +1,9 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>The stage of a round that records the alerts of all regions of the process in incidents.</summary>
 internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repairs, RegionSet regions, TimeProvider time)

@@ -1,9 +1,8 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Builds the part of an incident that a caller may read. The list, the live topic, the timeline and the report all start from it.</summary>
 internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store, RegionSet regions)

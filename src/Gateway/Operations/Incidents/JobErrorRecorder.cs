@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Operations.Alerts;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// Records the errors of failed jobs and runs in their incident, because a repair deletes them. It reads one object at

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Records what fills a Redis, because a repair deletes it. One partial scan serves all alerts of an incident.</summary>
 internal sealed class KeyPrefixRecorder(Region region, SystemSet systems, IncidentStore store, MonitoringFaults faults)

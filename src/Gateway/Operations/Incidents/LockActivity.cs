@@ -1,6 +1,6 @@
-using Quorate.Gateway.Locks;
+using Quorate.Server.Primitives.Locks;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// Finds who acquired, awaited and gave up the lock of one alert. The lock's own history is too short to be read later.

@@ -1,13 +1,13 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Audit;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Timeline;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.History;
+using Quorate.Gateway.Operations.Upgrades;
+using Quorate.Server.Cluster.Timeline;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
+using Quorate.Server.Security.Audit;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Reads what happened in all regions of the process within a period. The sources overlap, and nothing is filtered by permissions yet.</summary>
 internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, RegionServices services, IServiceProvider process)

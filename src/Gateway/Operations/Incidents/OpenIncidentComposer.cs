@@ -1,7 +1,7 @@
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>What the list of open incidents is made of. No filter has been applied.</summary>
 /// <param name="Incidents">Each has only the alerts that the caller may read.</param>

@@ -1,10 +1,11 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>Collects the facts for <see cref="OpenIncidentComposer"/> from the regions of this process.</summary>
 internal sealed class OpenIncidentReader(

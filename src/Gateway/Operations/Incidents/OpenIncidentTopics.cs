@@ -1,12 +1,12 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>The topics <c>open-incidents</c> and <c>open-incidents:REGION/SYSTEM</c>, with an optional view.</summary>
 internal sealed class OpenIncidentTopics(

@@ -1,10 +1,10 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Overview;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Regions;
+using Quorate.Gateway.Operations.Overview;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// Reads the open incidents of the regions that other processes serve. Callers with the same permissions share a read.

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 
-namespace Quorate.Gateway.Incidents;
+namespace Quorate.Gateway.Operations.Incidents;
 
 /// <summary>
 /// Decides whether an action can repair a problem. It must change the problem's object, and address its cause.

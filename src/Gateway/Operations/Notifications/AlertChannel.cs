@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Authentication;
 using MailKit.Net.Smtp;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>A notification channel and the result of its last delivery.</summary>
 /// <param name="address">Throws if this gateway cannot use the address. The reason becomes the channel's failure.</param>

@@ -1,7 +1,8 @@
-using Quorate.Gateway.Hosting;
 using Quorate.Node;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>All notification channels of the process: those of the configuration, then those that were added through the API.</summary>
 internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)

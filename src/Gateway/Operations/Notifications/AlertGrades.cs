@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>
 /// The grades of a problem are what justifies another message: its severity, its cause if the problem is critical or

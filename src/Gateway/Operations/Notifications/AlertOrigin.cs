@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Options;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>Identifies the deployment that raises alerts, and links to the runbook and the incidents in its console.</summary>
 internal sealed class AlertOrigin(IOptions<GatewayOptions> options, IConfiguration configuration, IServiceProvider services)

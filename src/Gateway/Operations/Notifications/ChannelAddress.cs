@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MimeKit;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>Where a channel delivers, with its options. Options follow <c>?</c> for mail. For HTTP they follow <c>#</c>, which is never sent.</summary>
 internal sealed partial class ChannelAddress

@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.DataProtection;
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <param name="Address">Encrypted like the connection strings of systems.</param>
 internal sealed record StoredChannel(

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>Removes the texts that jobs, runs, libraries and servers wrote. The gateway cannot know what they quote.</summary>
 internal static class ErrorTexts

@@ -3,7 +3,7 @@ using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>Sends one notification as mail. A rejected recipient does not prevent delivery to the others.</summary>
 internal sealed class MailDelivery(ChannelAddress address, MailToken token) : SmtpClient

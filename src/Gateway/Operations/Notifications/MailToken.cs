@@ -1,6 +1,6 @@
 using System.Security.Authentication;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>The OAuth 2 access token of one mail channel, from the client credentials grant (RFC 6749, section 4.4).</summary>
 internal sealed class MailToken

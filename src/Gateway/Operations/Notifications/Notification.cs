@@ -1,6 +1,6 @@
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>One message about alerts that have the same state and belong to the same group.</summary>
 /// <param name="Alerts">Cause first. Never empty.</param>

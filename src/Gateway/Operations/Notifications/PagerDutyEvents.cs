@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>
 /// Converts a notification to events of PagerDuty's Events API v2. The deduplication key comes from the incident's id.

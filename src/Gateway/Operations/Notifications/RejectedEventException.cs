@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>The receiver has rejected a notification, and would reject it again.</summary>
 internal sealed class RejectedEventException(string message)

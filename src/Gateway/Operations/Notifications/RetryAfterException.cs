@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Notifications;
+namespace Quorate.Gateway.Operations.Notifications;
 
 /// <summary>A failed HTTP request whose receiver asks for a pause before the next one.</summary>
 internal sealed class RetryAfterException(string message, TimeSpan delay)

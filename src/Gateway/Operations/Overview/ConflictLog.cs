@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>What a region's conflict log adds to the evaluated rows, which list only open conflicts.</summary>
 /// <param name="Resolved">The newest conflicts that need no decision.</param>

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Operations.Evaluation;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>Reduces evaluated rows to totals and the worst few. States and severities are taken from the rows as they are.</summary>
 internal static class FacetSummarizer

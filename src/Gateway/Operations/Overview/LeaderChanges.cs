@@ -1,6 +1,6 @@
-using Quorate.Engines.Links;
+using Quorate.Logs.Links;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>When another node became the leader of a region. The log gives all gateways the same times.</summary>
 internal sealed record LeaderChanges(string? Region, IReadOnlyList<DateTimeOffset> At)

@@ -1,8 +1,7 @@
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>Selects sources. A null member selects all.</summary>
 internal sealed record OverviewFilter(string? Region, string? System, ViewScope? View = null)

@@ -1,17 +1,17 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.History;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>The overview as an API resource and as a live topic.</summary>
 internal static class OverviewFeature

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.History;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Gateway.Operations.History;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>Keeps the last hour of samples in memory, and archives a snapshot with all rows every minute and when the health changes.</summary>
 internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive, RecordingLog recording, RowHistory rows, RegionSet regions, GatewayId gateway)

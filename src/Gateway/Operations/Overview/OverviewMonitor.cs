@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Evaluation;
 using Quorate.Node.Hosting;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>
 /// Reads the evaluated state of all regions and systems once for all viewers. With viewers it reads up to 4 times per second while the state changes.

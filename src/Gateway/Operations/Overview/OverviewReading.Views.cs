@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 internal sealed partial class OverviewReading
 {

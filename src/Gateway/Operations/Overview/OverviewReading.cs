@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>One evaluation of everything. Each view of it is computed once, for all callers with the same permissions and filter.</summary>
 /// <param name="regions">The ids of all regions; one null if there are no regions.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>The figures of every source at one time. The archive stores it as JSON, so members can be added but not renamed.</summary>
 /// <param name="IsContinuous">Whether the gateway observed the time since the previous sample. If not, that time is a gap.</param>

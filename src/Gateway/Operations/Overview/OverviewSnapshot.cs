@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>The totals and worst rows of every source at one time. The archive stores it as JSON, so members can be added but not renamed.</summary>
 internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOnlyList<SourceSummary> Sources, IReadOnlyList<CountedProblem> Problems)

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>Turns samples into the charts and timelines of one view. Time that was not observed stays a gap.</summary>
 internal sealed class OverviewTrends

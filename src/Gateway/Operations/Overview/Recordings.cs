@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>
 /// Joins the samples of several gateways. They poll at different times, so interleaved samples would count one change

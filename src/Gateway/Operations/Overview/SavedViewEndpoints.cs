@@ -1,14 +1,14 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Views;
 using Quorate.Node;
-using static Quorate.Gateway.Alerts.AlertRequests;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using static Quorate.Gateway.Operations.Alerts.AlertRequests;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 internal static class SavedViewEndpoints
 {

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>
 /// Samples the totals of each view that has prefixes, because the overview's own samples cannot be narrowed by name. It keeps the last hour in memory.

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Overview;
+namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>The overview within a saved view and the caller's permissions. A view only removes from what the permissions leave.</summary>
 internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory history, RowHistory rows)

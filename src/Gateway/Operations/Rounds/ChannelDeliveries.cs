@@ -1,9 +1,9 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Upgrades;
 
-namespace Quorate.Gateway.Rounds;
+namespace Quorate.Gateway.Operations.Rounds;
 
 /// <summary>An alert for which a message may be due.</summary>
 /// <param name="View">Its current view, with its incident and its silence.</param>

@@ -1,11 +1,11 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Notifications;
-using static Quorate.Gateway.Rounds.ChannelDeliveries;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Hosting;
+using static Quorate.Gateway.Operations.Rounds.ChannelDeliveries;
 
-namespace Quorate.Gateway.Rounds;
+namespace Quorate.Gateway.Operations.Rounds;
 
 /// <summary>Groups the messages that are due at one channel into notifications.</summary>
 internal sealed class ChannelPlan(

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Notifications;
 
-namespace Quorate.Gateway.Rounds;
+namespace Quorate.Gateway.Operations.Rounds;
 
 /// <summary>
 /// Chooses the gateway that sends all messages of an incident: the owner of its first alert. All gateways derive that

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Notifications;
 
-namespace Quorate.Gateway.Rounds;
+namespace Quorate.Gateway.Operations.Rounds;
 
 /// <summary>The kinds of channels that receive different messages.</summary>
 internal enum ChannelRole

@@ -1,9 +1,9 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Views;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Incidents;
+using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Rounds;
+namespace Quorate.Gateway.Operations.Rounds;
 
 /// <summary>
 /// The last stage of a round: lists what each channel has not received yet. The alerts' records hold the delivery status, so each

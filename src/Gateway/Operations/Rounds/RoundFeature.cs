@@ -1,7 +1,7 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Rounds;
+namespace Quorate.Gateway.Operations.Rounds;
 
 internal static class RoundFeature
 {

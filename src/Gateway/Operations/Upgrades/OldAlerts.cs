@@ -1,8 +1,11 @@
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Gateway.Backends.Systems.Assessment.Coverage;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health;
+using Quorate.Gateway.Operations.Health.Recency;
 
-namespace Quorate.Gateway.Upgrades;
+namespace Quorate.Gateway.Operations.Upgrades;
 
 /// <summary>Supplies what the stored alerts of earlier releases lack. Such an alert can fire for any length of time.</summary>
 internal static class OldAlerts

@@ -2,10 +2,12 @@ using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
 using Npgsql;
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.PostgreSql;
+using Quorate.Gateway.Operations.Archive.Sqlite;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Upgrades;
+namespace Quorate.Gateway.Operations.Upgrades;
 
 /// <summary>
 /// A connection to the archive that reads the tables of releases up to 0.7.0: <c>series</c>, <c>points</c> and SQLite's

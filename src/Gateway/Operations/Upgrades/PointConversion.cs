@@ -1,7 +1,9 @@
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Gateway.Operations.Archive.Sqlite;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Upgrades;
+namespace Quorate.Gateway.Operations.Upgrades;
 
 /// <summary>
 /// Converts the points that releases up to 0.7.0 archived into blocks. Each transaction moves one tier of a few series,

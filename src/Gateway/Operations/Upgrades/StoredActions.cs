@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Upgrades;
+namespace Quorate.Gateway.Operations.Upgrades;
 
 /// <summary>
 /// Releases up to 0.3.0 stored an audited action only as the message <c>operation resource: result (reason)</c>.

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Views;
+namespace Quorate.Gateway.Operations.Views;
 
 /// <summary>Limits each notification channel to its saved view.</summary>
 internal sealed class ChannelRouting(ChannelStore store, SavedViewStore views)

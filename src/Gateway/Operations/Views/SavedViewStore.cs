@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Views;
+namespace Quorate.Gateway.Operations.Views;
 
 /// <summary>
 /// The saved views. Like channels, they are stored in the process's first region and serve all its regions. A gateway that starts without a quorum needs

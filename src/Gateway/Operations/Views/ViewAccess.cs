@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Views;
+namespace Quorate.Gateway.Operations.Views;
 
 /// <summary>Decides which saved views, and which of their systems and prefixes, a caller may see.</summary>
 internal static class ViewAccess

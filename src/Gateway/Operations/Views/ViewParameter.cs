@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Views;
+namespace Quorate.Gateway.Operations.Views;
 
 /// <summary>The query parameter that limits a response to a saved view.</summary>
 internal static class ViewParameter

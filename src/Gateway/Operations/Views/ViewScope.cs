@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Views;
+namespace Quorate.Gateway.Operations.Views;
 
 /// <summary>
 /// Decides what a saved view selects, for its overview and its channels alike. Prefixes select named objects. Nodes, logs and the links between regions

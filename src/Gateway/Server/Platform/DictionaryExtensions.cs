@@ -1,4 +1,4 @@
-namespace Quorate.Gateway;
+namespace Quorate.Server.Platform;
 
 internal static class DictionaryExtensions
 {

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway;
+namespace Quorate.Server.Platform;
 
 /// <summary>Settings of the gateway that come from configuration; see docs/reference/settings.md for the keys.</summary>
 public sealed class GatewayOptions

@@ -1,6 +1,6 @@
 using F23.StringSimilarity;
 
-namespace Quorate.Gateway;
+namespace Quorate.Server.Platform;
 
 /// <summary>Finds the known name that a misspelled name most likely means.</summary>
 /// <remarks>The distance is the share of the longer name that must be edited, ignoring case and separators.</remarks>

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Quorate.Client;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Redis;
-using Quorate.Gateway.Safeguards;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs;
 using Quorate.Gateway.Tests.Systems;
+using Quorate.Server.Platform.Safeguards;
 using static Quorate.Contracts.SystemActions;
 
 namespace Quorate.Gateway.Tests.Access.Leaks;

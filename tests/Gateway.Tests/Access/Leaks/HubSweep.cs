@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Text.Json;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 using static Quorate.Gateway.Tests.Access.Leaks.PlantedWorld;
 
 namespace Quorate.Gateway.Tests.Access.Leaks;

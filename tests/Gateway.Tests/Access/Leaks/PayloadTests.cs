@@ -3,7 +3,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 using static Quorate.Gateway.Tests.Access.Leaks.PlantedWorld;
 
 namespace Quorate.Gateway.Tests.Access.Leaks;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Approvals;
 using Quorate.Node.Access;
+using Quorate.Server.Security.Approvals;
 
 namespace Quorate.Gateway.Tests.Access.Leaks;
 

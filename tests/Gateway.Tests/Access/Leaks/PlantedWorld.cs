@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Text.Json;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Tests.Systems;
 using StackExchange.Redis;
 

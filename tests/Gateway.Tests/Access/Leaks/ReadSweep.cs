@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Safeguards;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Safeguards;
 using static Quorate.Gateway.Tests.Access.Leaks.PlantedWorld;
 
 namespace Quorate.Gateway.Tests.Access.Leaks;

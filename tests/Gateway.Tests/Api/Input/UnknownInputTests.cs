@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorate.Gateway.Api.Input;
+using Quorate.Server.Platform.Api.Input;
 
 namespace Quorate.Gateway.Tests.Api.Input;
 

@@ -158,7 +158,7 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
     private Task<Answer> SendContentAsync(
         DescribedOperation write, HttpContent? body, params (string, string)[] headers)
     {
-        var region = cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id;
+        var region = cluster.Gateway.Service<Quorate.Server.Platform.Hosting.RegionSet>().First.Id;
         var path = Placeholder().Replace(write.Path.Replace("{region}", region), "1");
         return cluster.Gateway.Api.SendAsync(new HttpMethod(write.Method), path, body, headers);
     }

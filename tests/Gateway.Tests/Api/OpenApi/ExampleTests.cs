@@ -80,7 +80,7 @@ public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassF
 
         var numbered = operation.Path.Replace("proposals/{id}", "proposals/1").Replace("motions/{id}", "motions/1");
         var path = Placeholder().Replace(
-            numbered, match => match.Value == "{region}" ? cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id : "orders");
+            numbered, match => match.Value == "{region}" ? cluster.Gateway.Service<Quorate.Server.Platform.Hosting.RegionSet>().First.Id : "orders");
         var body = example.GetRawText().Replace("https://pager.example.org/", cluster.Pager.Address);
         var answer = await cluster.Gateway.Api.SendAsync(new HttpMethod(operation.Method), path, ApiClient.Json(body));
 

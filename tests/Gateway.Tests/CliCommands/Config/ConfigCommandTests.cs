@@ -3,7 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Quorate.Client;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Notifications;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Tests.CliCommands.Config;
@@ -239,7 +239,7 @@ public sealed class ConfigCommandTests
     {
         await using var site = await Site.StartAsync();
         await site.Admin.PutQueueAsync("night batch", new());
-        await Eventually.HoldsAsync(() => site.Cluster.Service<Gateway.Systems.SystemSet>().HasStored);
+        await Eventually.HoldsAsync(() => site.Cluster.Service<Backends.Systems.SystemSet>().HasStored);
         const string Config = """
             rules:
               reader_behind:

@@ -1,6 +1,6 @@
 using System.Net;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Operations.Health;
 using Quorate.Node.Access;
 using Quorate.Node.Tests.Golden;
 

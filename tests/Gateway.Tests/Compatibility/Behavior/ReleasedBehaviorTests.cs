@@ -1,10 +1,13 @@
 using System.Text.Json;
 using Microsoft.Data.Sqlite;
-using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Gateway.Operations.Archive.Sqlite;
 using Quorate.Node.Tests.Golden;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Compatibility.Behavior;
 

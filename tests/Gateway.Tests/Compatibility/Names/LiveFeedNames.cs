@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
 namespace Quorate.Gateway.Tests.Compatibility.Names;
 

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Tests.Metrics;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Compatibility.Names;
 

@@ -96,7 +96,7 @@ public sealed class ObservedGateway : IAsyncLifetime
     public async Task PollRedisAsync()
     {
         await (_redis?.SayAsync("GET missing") ?? Task.CompletedTask);
-        ((Quorate.Gateway.Systems.SystemSet)Services.GetService(typeof(Quorate.Gateway.Systems.SystemSet))!).Require("redis").Refresh();
+        ((Backends.Systems.SystemSet)Services.GetService(typeof(Backends.Systems.SystemSet))!).Require("redis").Refresh();
     }
 
     public async Task DisposeAsync()
@@ -114,8 +114,8 @@ public sealed class ObservedGateway : IAsyncLifetime
     /// <summary>The link has a lag only while a message waits.</summary>
     private static async Task OpenLinkAsync(Quorate.Client.QuorateClient client)
     {
-        using var key = Quorate.Peers.PeerKey.Generate();
-        var peer = new Quorate.Tendermint.Genesis("peer", 1, [new("alpha", "Alpha", $"{key.Id}")]);
+        using var key = Quorate.Peers.Keys.PeerKey.Generate();
+        var peer = new Quorate.Tendermint.Founding.Genesis("peer", 1, [new("alpha", "Alpha", $"{key.Id}")]);
         await client.PutQueueAsync("outbox", new QueueConfiguration());
         await client.EnqueueAsync("outbox", [new(JsonElement.Parse("1"))]);
         var motion = await client.ProposeMotionAsync(new(OpenLink: new("orders", JsonElement.Parse(peer.ToJson()), SourceQueue: "outbox")));

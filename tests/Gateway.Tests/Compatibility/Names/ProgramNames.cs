@@ -5,8 +5,8 @@ using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 using System.Text.RegularExpressions;
 using Quorate.Cli;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Commands;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Tests.Compatibility.Names;
 

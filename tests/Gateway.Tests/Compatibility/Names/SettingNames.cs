@@ -3,9 +3,11 @@ using System.Net.Http.Json;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Settings;
 using Quorate.Gateway.Tests.Compatibility.Names;
+using Quorate.Server;
+using Quorate.Server.Cluster.Settings;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
 [assembly: HostingStartup(typeof(SettingRecorder))]
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.CollectionChanges;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.CollectionChanges;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Blobs;
+using Quorate.Server.Replication.Blobs;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 

@@ -4,7 +4,7 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 

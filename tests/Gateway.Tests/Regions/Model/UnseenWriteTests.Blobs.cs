@@ -2,7 +2,7 @@ using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 

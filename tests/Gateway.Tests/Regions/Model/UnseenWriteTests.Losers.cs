@@ -5,7 +5,7 @@ using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 

@@ -6,8 +6,8 @@ using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.CollectionChanges;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Replication.CollectionChanges;
+using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 

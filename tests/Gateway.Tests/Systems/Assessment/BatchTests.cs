@@ -1,5 +1,5 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 

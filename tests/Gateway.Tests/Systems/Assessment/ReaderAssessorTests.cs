@@ -1,6 +1,7 @@
 using System.Reflection;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,5 +1,7 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 namespace Quorate.Gateway.Tests.Systems;
 

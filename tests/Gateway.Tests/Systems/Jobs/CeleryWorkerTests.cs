@@ -1,6 +1,9 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+using Quorate.Logs.Connections;
 using static Quorate.Contracts.SystemActions;
 using static Quorate.Gateway.Tests.Systems.WatchedCelery;
 

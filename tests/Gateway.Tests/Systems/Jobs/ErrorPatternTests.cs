@@ -1,4 +1,4 @@
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 namespace Quorate.Gateway.Tests.Systems;
 

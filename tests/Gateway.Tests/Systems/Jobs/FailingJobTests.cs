@@ -1,5 +1,5 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs;
 using static Quorate.Testing.ScriptedJobDriver;
 
 namespace Quorate.Gateway.Tests.Systems;

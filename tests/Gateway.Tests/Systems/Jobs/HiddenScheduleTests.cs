@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Systems;
 

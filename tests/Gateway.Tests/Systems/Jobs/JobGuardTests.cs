@@ -24,7 +24,7 @@ public sealed class JobGuardTests(GuardedFixture gateways)
 
         await DepthsAsync("bull:a 0", "bull:a:active 2", "bull:a:events 1", "bull:a:wait 0", "queue:mail 1", "sidekiq:mail 1");
         Assert.Equal(["bull:a", "sidekiq:mail"], (await system.RowsAsync<SystemQueue>()).Select(row => row.Name).Order());
-        var depth = new Gateway.Systems.SystemMeter(gateways.Plain.Service<Gateway.Systems.SystemSet>(), null!).Metrics.First();
+        var depth = new Backends.Systems.SystemMeter(gateways.Plain.Service<Backends.Systems.SystemSet>(), null!).Metrics.First();
         var selector = SeriesSelector.Parse($"quorate_system_depth{{system=\"{system.Name}\",source=\"queue:mail\"}}");
         Assert.Equal(1, Assert.Single(depth.Select(selector!)).Value);
 

@@ -1,6 +1,7 @@
 using Quorate.Client;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Rq;
+using Quorate.Server.Platform.Hosting;
 using static Quorate.Testing.ScriptedJobDriver;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Gateway.Tests.Systems;
 

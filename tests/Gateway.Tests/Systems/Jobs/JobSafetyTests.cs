@@ -1,6 +1,7 @@
 using System.Text;
 using Quorate.Client;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,9 +1,10 @@
 using Quorate.Client;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Api.Problems;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Redis;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 using static Quorate.Contracts.JobLibraries;
 
 namespace Quorate.Gateway.Tests.Systems;

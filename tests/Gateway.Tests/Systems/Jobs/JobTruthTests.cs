@@ -1,6 +1,7 @@
 using System.Diagnostics;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Server.Platform.Permissions;
 using static Quorate.Contracts.SystemActions;
 using static Quorate.Testing.ScriptedJobDriver;
 
@@ -107,7 +108,7 @@ public sealed class JobTruthTests(GuardedFixture gateways)
     [Fact]
     public void Effects_OnMoreJobsThanAreNamed_BeginWithTheirTotal()
     {
-        var findings = new Quorate.Gateway.Redis.JobFindings(maxNamed: 1);
+        var findings = new Backends.Redis.Jobs.Actions.JobFindings(maxNamed: 1);
         findings.Add("1", new("") { Note = "Its parent becomes ready." });
         findings.Add("2", new("") { Note = "Its parent becomes ready." });
 

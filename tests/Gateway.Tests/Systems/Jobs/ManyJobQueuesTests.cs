@@ -1,5 +1,5 @@
 using Quorate.Client;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,9 +1,12 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Logs.Connections;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis;
 using Quorate.Gateway.Tests.Live;
 using static Quorate.Contracts.SystemActions;
 using static Quorate.Gateway.Tests.Systems.WatchedCelery;

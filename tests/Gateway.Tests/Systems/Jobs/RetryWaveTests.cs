@@ -1,4 +1,4 @@
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
 using static Quorate.Testing.ScriptedJobDriver;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -1,7 +1,11 @@
 using System.Globalization;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.BullMq;
+using Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Logs.Connections;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Tests.Systems;

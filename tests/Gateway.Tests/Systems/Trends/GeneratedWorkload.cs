@@ -1,4 +1,4 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,4 +1,4 @@
-using Quorate.Gateway.Overview;
+using Quorate.Gateway.Operations.Overview;
 
 namespace Quorate.Gateway.Tests.Systems;
 

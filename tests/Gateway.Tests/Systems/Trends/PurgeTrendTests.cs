@@ -1,4 +1,4 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Systems;
 

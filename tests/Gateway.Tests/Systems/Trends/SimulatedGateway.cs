@@ -1,4 +1,4 @@
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 

@@ -1,8 +1,8 @@
 using Quorate.Client;
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Evaluation;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Evaluation;
 using Quorate.Gateway.Tests.Archive;
+using Quorate.Server.Platform.Records;
 
 namespace Quorate.Gateway.Tests.Systems;
 
@@ -32,7 +32,7 @@ public sealed class TrendRestartTests(Databases databases)
         var began = await FillAndConsumeAsync(redis, first);
         await Eventually.HoldsAsync(() => first.Service<TrendStore>().HasReadArchive);
         await first.RestartAsync();
-        var range = new RecordRange(RecordKinds.Trends, first.Service<Gateway.Hosting.Region>().Id, null, null);
+        var range = new RecordRange(RecordKinds.Trends, first.Service<Quorate.Server.Platform.Hosting.Region>().Id, null, null);
         await Eventually.HoldsAsync(async () => await first.Service<ArchiveStore>().ScanAsync(range, null, default).AnyAsync());
 
         await using var second = await ClusterFixture.JoinAsync(first, settings[1..]);
@@ -59,7 +59,7 @@ public sealed class TrendRestartTests(Databases databases)
     private static async Task<TRow?> RowAsync<TRow>(ClusterFixture gateway)
         where TRow : SystemRow
     {
-        gateway.Service<Gateway.Systems.SystemSet>().Find("shop")!.Refresh();
+        gateway.Service<Backends.Systems.SystemSet>().Find("shop")!.Refresh();
         using var http = new HttpClient { BaseAddress = gateway.Address };
         return (await new QuorateClient(http).ListSystemRowsAsync<TRow>("shop")).Items.FirstOrDefault();
     }

@@ -1,6 +1,8 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Tests.Systems;
 

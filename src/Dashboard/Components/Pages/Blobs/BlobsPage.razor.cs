@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Blobs;
 
 /// <summary>Blobs, what is on its way, and whether every node has every chunk.</summary>
 public partial class BlobsPage

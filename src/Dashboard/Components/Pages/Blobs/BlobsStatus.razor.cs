@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Blobs;
 
 /// <summary>How many blobs there are, and what is on its way.</summary>
 public partial class BlobsStatus

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Components.Forms;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Blobs;
 
 /// <summary>Takes a file of the operator's machine, through the console, part by part.</summary>
 public partial class UploadBlobDialog

@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Cache;
 
 /// <summary>How well the cache serves, layer by layer and prefix by prefix, and what it means when Redis is away.</summary>
 public partial class CacheSection

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Cache;
 
 /// <summary>One key of the cache as a reader gets it now: its value, and which layer had it. Looking counts as a read, like any other.</summary>
 public partial class CachedValue

@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Cluster;
 
 /// <summary>The quorum and throughput of each region.</summary>
 public partial class ClusterActivity(OtherRegions others)

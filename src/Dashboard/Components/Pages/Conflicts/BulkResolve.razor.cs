@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Conflicts;
 
 /// <summary>Settles many conflicts the same way: first a dry run that shows each, then the same in earnest.</summary>
 public partial class BulkResolve

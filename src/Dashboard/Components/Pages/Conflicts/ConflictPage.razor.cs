@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Conflicts;
 
 /// <summary>One conflict: what stands against what, how it came about, and how to settle it.</summary>
 public partial class ConflictPage

@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Conflicts;
 
 /// <summary>Which documents regions disagreed about, and what became of it. Read again when a conflict or the shown region has changed.</summary>
 public partial class ConflictsPage

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Conflicts;
 
 /// <summary>Deletions that a region holds until somebody lets them through or refuses them.</summary>
 public partial class DeletionGuardNotice

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Conflicts;
 
 /// <summary>Shows what a conflict becomes, and does it.</summary>
 public partial class ResolveDialog

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Documents;
 
 /// <summary>One document, edited against the revision that was read; what others write meanwhile never replaces what is being typed.</summary>
 public partial class DocumentPanel(Browser browser)

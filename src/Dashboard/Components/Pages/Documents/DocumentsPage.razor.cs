@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Documents;
 
 /// <summary>Collections, and the documents of one; read again when the log of changes has gone on.</summary>
 public partial class DocumentsPage

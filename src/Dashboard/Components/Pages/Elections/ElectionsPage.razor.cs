@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Elections;
 
 /// <summary>Who leads what among the cluster's clients, who would be next, and how it came about.</summary>
 public partial class ElectionsPage

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Events;
 
 /// <summary>The routing rules, edited as a whole and saved only over what was read.</summary>
 public partial class EventRoutingEditor

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Events;
 
 /// <summary>How much went over the bus; read again, now and then, when something is heard.</summary>
 public partial class EventStatisticsView(Ticker ticker) : IDisposable

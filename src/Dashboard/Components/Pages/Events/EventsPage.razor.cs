@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Events;
 
 /// <summary>What is published on the bus, as it comes; what was; and where rules send it.</summary>
 public partial class EventsPage(Func<ILiveFeed> own, Func<string, ILiveFeed> feeds, OtherRegions others) : IAsyncDisposable

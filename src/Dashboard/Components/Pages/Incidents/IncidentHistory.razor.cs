@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Incidents;
 
 /// <summary>Reads the timeline separately from the incident, so that a slow archive does not delay the cause and the repairs.</summary>
 public partial class IncidentHistory

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Incidents;
 
 /// <summary>Reads the evaluated row of an affected object, which needs no quorum. <c>Name</c> is the id of the row.</summary>
 public partial class ObjectRepair

@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Jobs;
 
 /// <summary>The jobs of one state, optionally of one error group or a search, and the actions on all of them.</summary>
 public partial class JobList

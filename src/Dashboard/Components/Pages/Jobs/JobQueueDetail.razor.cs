@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Jobs;
 
 /// <summary>One job queue, named by the id of its row: its figures, its jobs and its recent history.</summary>
 public partial class JobQueueDetail

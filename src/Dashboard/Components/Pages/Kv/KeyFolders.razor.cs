@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Kv;
 
 /// <summary>The key space as a tree. A folder is read when it is unfolded; the open one, whose keys are listed, is unfolded with those above it.</summary>
 public partial class KeyFolders

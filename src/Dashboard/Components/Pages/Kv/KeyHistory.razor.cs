@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Kv;
 
 /// <summary>What a key held before, and what each write changed.</summary>
 public partial class KeyHistory

@@ -2,7 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Components.Forms;
 using MudBlazor;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Kv;
 
 /// <summary>Imports a file of keys: shows what would change, then writes exactly that.</summary>
 public partial class KeyImportDialog(ISnackbar snackbar, TimeProvider time) : IDisposable

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Kv;
 
 /// <summary>One key: its value, edited with compare-and-set; what others write meanwhile never replaces what is being typed.</summary>
 public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser browser)

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Kv;
 
 /// <summary>Keys under a prefix, and one of them beside the list.</summary>
 public partial class KeyValuePage(KeyDeletion deletion)

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Locks;
 
 /// <summary>A lock's fence and its flight recorder; also of a lock that is gone, for as long as the cluster remembers it.</summary>
 public partial class LockHistorySection

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Locks;
 
 /// <summary>Who holds what, who waits for it, and since when.</summary>
 public partial class LocksPage

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Locks;
 
 /// <summary>Who waits for whom, and the deadlocks that were found and broken. Read anew when a lock changes.</summary>
 public partial class WaitGraphView

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Overview;
 
 /// <summary>The overview arrives up to 4 times per second, usually for one or two panels. The others render once per second.</summary>
 public partial class BoardPanel

@@ -1,6 +1,6 @@
 using static System.FormattableString;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Overview;
 
 public partial class TrendChart
 {

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Queues;
 
 /// <summary>Asks how many messages to redrive, requeue or purge, and does it.</summary>
 public partial class MessageActDialog(CurrentUser user)

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Queues;
 
 /// <summary>Creates a queue, or changes how one behaves.</summary>
 public partial class QueueForm

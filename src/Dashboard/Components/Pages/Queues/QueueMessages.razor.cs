@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Queues;
 
 /// <summary>Messages of one state, looked at without consuming them, and what an operator may do with them.</summary>
 public partial class QueueMessages(TimeProvider time)

@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Queues;
 
 /// <summary>One queue: why it is as it is, its last five minutes, its messages, its consumers, how it behaves.</summary>
 public partial class QueuePage(Ticker ticker)

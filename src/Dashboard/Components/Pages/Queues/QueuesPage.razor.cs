@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Queues;
 
 /// <summary>Every queue: how deep, how fast, how old, and whether somebody must look.</summary>
 public partial class QueuesPage(Ticker ticker)

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Replication;
 
 /// <summary>The outbox of one region: what waits, in which state, and why.</summary>
 public partial class RegionPanel

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Replication;
 
 /// <summary>What waits in each region's outbox, by priority. A queue is read again when its size is another, at most once per change of the topic.</summary>
 public partial class RegionQueues

@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Replication;
 
 /// <summary>How far each follower is behind the log of changes, now and over the last minutes; and how regions follow each other.</summary>
 public partial class ReplicationPage

@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.SystemKeys;
 
 /// <summary>One page of a key's content. It is read only on request, so an action is checked against exactly what the user has seen.</summary>
 public partial class SystemKeyPanel

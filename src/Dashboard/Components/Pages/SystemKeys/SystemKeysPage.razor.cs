@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.SystemKeys;
 
 /// <summary>The keys of an attached Redis or etcd. A scan costs the system work, so it runs only when the user opens, filters or continues it.</summary>
 public partial class SystemKeysPage

@@ -1,6 +1,6 @@
 using Quorate.Dashboard.Components.Controls;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Timeline;
 
 /// <summary>What happened, searched by the gateway, and which of it was not good.</summary>
 public partial class TimelinePage(TimeProvider time, OtherRegions others)

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
 
-namespace Quorate.Dashboard.Components.Pages;
+namespace Quorate.Dashboard.Components.Pages.Views;
 
 public partial class ViewDialog
 {

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Components.Routing;
 
-namespace Quorate.Dashboard.Components.Systems;
+namespace Quorate.Dashboard.Components.Systems.Records;
 
 /// <summary>Tails, searches, exports and produces the records of a Kafka topic or a Redis stream. The query and the open record are in the address.</summary>
 public partial class RecordBrowser(TimeProvider time) : IDisposable

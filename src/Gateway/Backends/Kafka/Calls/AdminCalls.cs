@@ -1,10 +1,10 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <summary>Changes a topic or a group. The result is the broker's reason if it rejects the change as invalid, and otherwise null.</summary>
 internal abstract record AdminCall : KafkaCall<string?>

@@ -1,10 +1,10 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <summary>Returns the state and the members of a group, or null if it does not exist.</summary>
 /// <remarks>The group is listed first: librdkafka aborts if a coordinator lacks a request, and a broker that can list groups can also describe them.</remarks>

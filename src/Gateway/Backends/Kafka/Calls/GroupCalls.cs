@@ -3,10 +3,10 @@ using System.Text;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <param name="Members">Null if the request does not reveal them.</param>
 /// <param name="Topics">The topics that are assigned to its members.</param>

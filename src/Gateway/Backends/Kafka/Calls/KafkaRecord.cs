@@ -1,6 +1,6 @@
 using Confluent.Kafka;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <param name="Value">Null for a tombstone.</param>
 internal sealed record KafkaMessage(byte[]? Key, byte[]? Value, KeyValuePair<string, byte[]?>[] Headers)

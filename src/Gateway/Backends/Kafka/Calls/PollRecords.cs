@@ -1,8 +1,8 @@
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <summary>Reads the records after a position. A request that continues an earlier one gets the same reader, with its prefetched records.</summary>
 internal sealed record PollRecords(FetchRequest Request) : KafkaCall<RecordBatch>

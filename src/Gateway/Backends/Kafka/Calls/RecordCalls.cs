@@ -1,9 +1,9 @@
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <summary>Writes one message, and returns its offset after the broker's acknowledgement.</summary>
 internal sealed record ProduceMessage(TopicPartition To, KafkaMessage Message) : KafkaCall<long>

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <param name="Value">Null if it is sensitive or unknown.</param>
 /// <param name="Source">As in <see cref="SystemChange.BeforeSource"/>.</param>

@@ -1,9 +1,8 @@
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <param name="Partition">The partition that the record was sent to; -1 if none was chosen.</param>
 /// <param name="IsBatchError">Whether the broker rejected the record's batch for a reason that can lie in any of its records.</param>

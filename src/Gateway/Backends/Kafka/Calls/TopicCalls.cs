@@ -1,10 +1,10 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <param name="Topic">Null for all topics.</param>
 internal sealed record GetMetadata(string? Topic) : KafkaCall<Metadata>

@@ -3,10 +3,11 @@ using System.Security.Cryptography;
 using System.Text;
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
+using Quorate.Server.Platform;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <summary>The result is null if the topic does not exist.</summary>
 internal sealed record DescribeLayout(string Topic) : KafkaCall<TopicLayout?>

@@ -1,9 +1,9 @@
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 /// <summary>A consumer of one topic that knows its offsets. It joins no group, and reads only committed records.</summary>
 internal sealed class TopicReader(KafkaConnection kafka, string topic, string? logId) : IDisposable

@@ -1,8 +1,8 @@
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Backends.Kafka.Worker;
 
-namespace Quorate.Gateway.Kafka.Calls;
+namespace Quorate.Gateway.Backends.Kafka.Calls;
 
 internal sealed record MockRecord(string Topic, string Key, string Value, DateTimeOffset At);
 

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>Reads records with their whole header names. Confluent.Kafka cuts a name at its first zero byte.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>
 /// A request that the gateway sends and the worker executes. The record and its result cross the pipe as JSON, so a new call needs no registration.

@@ -1,8 +1,9 @@
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>Sends the calls of one attached Kafka to the worker.</summary>
 internal sealed class KafkaClient : ISystemEvents, IDisposable

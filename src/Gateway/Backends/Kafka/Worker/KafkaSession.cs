@@ -2,9 +2,10 @@ using System.Collections.Concurrent;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>The worker's clients for one attached system. They are disposed after the system is detached and its last call has ended.</summary>
 internal sealed class KafkaSession(string connectionString, string brokers)

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>
 /// Runs one worker for all attached Kafka systems, because the native client can abort its process.

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>Writes a list of records as one binary string, which is faster than a JSON object for each record.</summary>
 internal sealed class PackedRecords<T>(Func<RawRecord[], T> create) : JsonConverter<T>

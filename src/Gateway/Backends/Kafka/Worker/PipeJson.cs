@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
 using Confluent.Kafka;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>The encoding of calls and results. Both ends run the same build, so it needs no version.</summary>
 internal static class PipeJson

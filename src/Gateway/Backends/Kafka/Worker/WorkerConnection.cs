@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>The gateway's end of the pipe to one worker. It matches results to calls, and kills a worker that hangs.</summary>
 /// <remarks>The limits count timer ticks, so a pause of the gateway itself does not count against the worker.</remarks>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.IO.Pipelines;
 using Quorate.Engines.Connections;
 
-namespace Quorate.Gateway.Kafka.Worker;
+namespace Quorate.Gateway.Backends.Kafka.Worker;
 
 /// <summary>Where a worker runs.</summary>
 internal interface IWorkerHost

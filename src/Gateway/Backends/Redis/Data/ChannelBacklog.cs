@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Node.Hosting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>The messages that one subscriber has not received yet. Over its limit, it drops the oldest and counts them.</summary>
 /// <param name="total">The bytes in all backlogs of the system.</param>

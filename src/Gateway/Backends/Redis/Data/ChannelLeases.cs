@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>Gives channels of the data API a <see cref="LeasedSubscription"/> while Redis has little memory.</summary>
 internal sealed class ChannelLeases(RedisServers redis, RedisTopology topology)

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>Subscribes to each channel once, and hands its messages to all callers that subscribe to it on this gateway.</summary>
 internal sealed class RedisChannels(RedisDataPath path)

@@ -1,10 +1,11 @@
 using System.Net.Sockets;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Logs.Connections;
+using Quorate.Server.Platform.Permissions;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>Runs the scripts of the data API. It has its own connections and limit, so it does not use the request budget of monitoring.</summary>
 internal sealed class RedisDataPath : ISystemEvents, IDisposable

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>Values are plain string keys, and channels are plain channels, so applications share them with the gateway's callers.</summary>
 /// <remarks>Locks use the scripts of the client's <c>RedisSyncBackend</c>. STRLEN fails for a key of another type, before a script has written.</remarks>

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>Keeps one connection to the primary that monitoring has found. In a cluster, the client library routes each key to its shard.</summary>
 /// <param name="subscribes">Whether the connection is for subscriptions. It then ends at its first failure, because messages can be lost from then on.</param>

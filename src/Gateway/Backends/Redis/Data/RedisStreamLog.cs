@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Caching.Memory;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>The records of Redis streams. It polls for new entries, because a blocking read would stall the shared connection.</summary>
 internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog

@@ -1,8 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>Converts between a record and the fields of a stream entry: <c>value</c>, <c>key</c>, and one field for each header.</summary>
 internal static class StreamEntries

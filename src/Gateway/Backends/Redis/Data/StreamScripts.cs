@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Data;
 
 /// <summary>The scripts of <see cref="RedisStreamLog"/>. KEYS[1] is the stream. They use no command or option that Redis 6.0 lacks.</summary>
 internal static class StreamScripts

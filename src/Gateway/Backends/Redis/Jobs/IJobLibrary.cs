@@ -1,6 +1,10 @@
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>
 /// The key layout and the transitions of one job library, with one key prefix, on one primary. Counting, paging, search and bulk actions are the same
@@ -148,7 +152,7 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
 
     public int? Workers { get; init; }
 
-    /// <inheritdoc cref="Adapters.QueueObservation.QuietWorkers"/>
+    /// <inheritdoc cref="Adapters.Observed.QueueObservation.QuietWorkers"/>
     public int QuietWorkers { get; init; }
 
     public bool? IsPaused { get; init; }

@@ -1,8 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>A decoded job. Its arguments stay bytes: no type name or pickle is ever interpreted.</summary>
 internal sealed record Job(JobEntry Entry, string Id)

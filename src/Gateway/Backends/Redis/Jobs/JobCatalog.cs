@@ -1,8 +1,12 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>Serves the requests for jobs, and keeps the failure counts and the operations of one Redis. Requests arrive one at a time.</summary>
 internal sealed class JobCatalog(JobQueues queues, TimeProvider time, CancellationToken stop) : IJobCatalog

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>Reads values that other programs wrote. A malformed value is null, and never an exception.</summary>
 internal static class JobData

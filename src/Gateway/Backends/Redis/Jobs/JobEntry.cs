@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>How much of a job is read. Each depth includes the earlier ones.</summary>
 internal enum JobDepth

@@ -1,7 +1,7 @@
 using System.Text;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>The reply to an HMGET, by field name.</summary>
 internal sealed class JobFields(string[] names, RedisResult reply)

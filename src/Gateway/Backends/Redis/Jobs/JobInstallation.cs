@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>The queues of one library. Polls read them in turns, the oldest rows first. Requests can use the rows at any time.</summary>
 internal sealed class JobInstallation(JobStore store, IJobLibrary library)

@@ -1,6 +1,12 @@
-using Quorate.Engines.Connections;
+using Quorate.Gateway.Backends.Redis.Jobs.Bull;
+using Quorate.Gateway.Backends.Redis.Jobs.BullMq;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
+using Quorate.Gateway.Backends.Redis.Jobs.Hangfire;
+using Quorate.Gateway.Backends.Redis.Jobs.Rq;
+using Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>A job library before its prefixes are known.</summary>
 /// <param name="Separator">What the library appends to a configured prefix.</param>

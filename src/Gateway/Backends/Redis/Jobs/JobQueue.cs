@@ -1,7 +1,10 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>One queue of a job library, as of the last poll.</summary>
 internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout Layout, SystemQueue Row)

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>The job queues of one Redis, by replication group.</summary>
 internal sealed class JobQueues : IJobKeys

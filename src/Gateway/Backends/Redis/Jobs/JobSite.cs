@@ -1,7 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>The job libraries on one replication group. All keys of a queue are in one group, because libraries use hash tags in a cluster.</summary>
 internal sealed class JobSite(string group, JobStore store, IJobLibrary[] libraries)

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>Sends the requests of job libraries to the current primary of one replication group. Reading needs no script.</summary>
 internal sealed class JobStore(RedisServers redis, RedisTopology topology, string database, RedisNode primary)

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs;
 
 /// <summary>The library that a key belongs to.</summary>
 /// <param name="Option">The entry that the option <c>jobs</c> lacks for the library's prefix; null if it is configured.</param>

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>Estimates the memory of the folders of one page from a sample of their keys. SCAN returns keys in no order.</summary>
 internal sealed class FolderMemory(RedisServers redis, KeyListing listing)

@@ -1,8 +1,9 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>The action <c>reset-offsets</c> for a stream's group. The group's offset is the id of the last entry that was delivered to it.</summary>
 internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology, RedisScripts scripts, JobKeyGuard guard)

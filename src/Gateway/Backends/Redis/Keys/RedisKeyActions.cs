@@ -1,7 +1,9 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Data;
+using Quorate.Gateway.Backends.Redis.Jobs;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>
 /// The actions <c>edit-key</c>, <c>expire-key</c>, <c>rename-key</c> and <c>delete-key</c>.

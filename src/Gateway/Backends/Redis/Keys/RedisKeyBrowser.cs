@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Caching.Memory;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>Reads the content of a key page by page. A cursor is the key's type and a byte offset, an index, a SCAN cursor or an entry id.</summary>
 internal sealed class RedisKeyBrowser(RedisServers redis, RedisTopology topology, RedisKeyScan scan) : IKeyBrowser, IDisposable

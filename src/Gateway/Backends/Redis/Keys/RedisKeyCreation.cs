@@ -1,7 +1,7 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>The action <c>create-key</c>. It never overwrites a key.</summary>
 internal sealed class RedisKeyCreation(RedisServers redis, RedisTopology topology, RedisScripts scripts)

@@ -1,7 +1,7 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>A command without its key, which follows its name.</summary>
 internal sealed record KeyCommand(string Name, params object[] Arguments)

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>Lists keys with SCAN, one primary after the other. A page has a limited number of steps, so it can end before it has found a key.</summary>
 internal sealed class RedisKeyScan(RedisServers redis, RedisTopology topology, string database)

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>
 /// The scripts that read and change one key. They cut large values on the server, and read a page and its version atomically.

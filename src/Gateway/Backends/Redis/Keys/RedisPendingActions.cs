@@ -1,7 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>The actions <c>claim-entries</c> and <c>ack-entries</c>. They apply to all previewed entries or to none.</summary>
 internal sealed class RedisPendingActions(RedisServers redis, RedisTopology topology, RedisScripts scripts, JobKeyGuard guard)

@@ -1,8 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>
 /// Reads a page of a key with plain commands, for a Redis user that may not run scripts on it. The result has the shape of

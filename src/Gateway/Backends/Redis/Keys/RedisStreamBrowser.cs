@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Keys;
 
 /// <summary>Reads the groups, consumers and pending entries of one stream on demand.</summary>
 internal sealed class RedisStreamBrowser(RedisServers redis, RedisTopology topology) : IStreamBrowser

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment;
 
 /// <summary>What a gateway knows about the last use of a job queue or a consumer group.</summary>
 /// <param name="FirstSeenAt">When this gateway first read the object.</param>

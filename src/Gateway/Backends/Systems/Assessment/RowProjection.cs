@@ -1,6 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment;
 
 /// <summary>Builds the public rows of an attached system from their assessments. It decides nothing.</summary>
 internal static class RowProjection

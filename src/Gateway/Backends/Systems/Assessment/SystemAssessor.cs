@@ -1,8 +1,12 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems.Assessment.Coverage;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment;
 
 /// <summary>What the gateways have stored about the readers of one system.</summary>
 internal sealed record StoredReaders

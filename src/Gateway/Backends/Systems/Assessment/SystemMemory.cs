@@ -1,6 +1,9 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Systems.Assessment.Coverage;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment;
 
 /// <summary>What the polls have shown of one attached system. The value is immutable.</summary>
 /// <param name="Server">The <see cref="ServerIdentity"/> of the system that it describes; null if that is unknown.</param>

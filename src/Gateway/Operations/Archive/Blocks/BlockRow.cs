@@ -1,6 +1,6 @@
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Blocks;
 
 /// <summary>
 /// The points of one metric in one tier and window, or the samples of a batch that awaits its rollup.

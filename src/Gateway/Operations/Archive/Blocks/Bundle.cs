@@ -3,7 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Blocks;
 
 /// <summary>
 /// Named byte strings, after a byte that gives their encoding. A stored format.

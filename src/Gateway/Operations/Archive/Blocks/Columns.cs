@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Blocks;
 
 /// <summary>
 /// Encodes columns of numbers without loss, as differences from predicted values. This is a stored format.

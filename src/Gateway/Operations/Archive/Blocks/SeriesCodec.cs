@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Blocks;
 
 /// <summary>
 /// The <see cref="Columns"/> of samples and of points. Their order and predictions are stored formats.

@@ -1,8 +1,10 @@
 using Microsoft.EntityFrameworkCore;
 using Npgsql;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Gateway.Operations.Archive.PostgreSql.Migrations;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.PostgreSql;
 
 /// <summary>The EF Core model of the PostgreSQL archive. A change needs a migration and an updated <see cref="ArchiveContextModelSnapshot"/>.</summary>
 internal sealed class ArchiveContext(string connection) : DbContext

@@ -1,7 +1,8 @@
 using Microsoft.EntityFrameworkCore;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.PostgreSql;
 
 internal sealed partial class PostgresArchive
 {

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Sqlite;
 
 /// <summary>
 /// Reads around a corrupt page of a table. The primary key's index still names the rows of that page, so each of them

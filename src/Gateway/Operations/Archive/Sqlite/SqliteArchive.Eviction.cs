@@ -1,6 +1,7 @@
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Sqlite;
 
 /// <summary>
 /// Keeps the file within its limit. A row of <c>positions</c> says how far back evicted data reaches.

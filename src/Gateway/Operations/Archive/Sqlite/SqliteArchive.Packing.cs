@@ -1,8 +1,9 @@
 using System.Data.Common;
 using System.Text;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Sqlite;
 
 /// <summary>
 /// Compresses snapshots when space is short. PostgreSQL compresses large values itself. A packed record has another

@@ -1,7 +1,8 @@
 using System.Data.Common;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Operations.Archive.Blocks;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Sqlite;
 
 internal sealed partial class SqliteArchive
 {

@@ -1,7 +1,7 @@
 using System.Text;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Sqlite;
 
 /// <summary>Fits inserts into the size limit. A row that always failed would block all later batches.</summary>
 internal sealed partial class SqliteArchive

@@ -3,7 +3,7 @@ using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Sqlite;
 
 /// <summary>The connection, which opens at the first statement. Each interpolated value of a statement is sent as a parameter.</summary>
 internal sealed partial class SqliteArchive

@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.Sqlite;
 
 /// <summary>The archive of one gateway, in a file of its data directory.</summary>
 internal sealed partial class SqliteArchive : ArchiveDatabase

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>
 /// Reads when the dead letters of each queue died. They are ordered by id, so each change needs a pass over all of

@@ -1,8 +1,9 @@
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Upgrades;
-using static Quorate.Gateway.Health.Finding;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Gateway.Operations.Upgrades;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>
 /// Finds the old problems of attached systems, and makes them quiet if their system has the option <c>dormant</c>.

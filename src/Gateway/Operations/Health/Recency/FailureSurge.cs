@@ -1,6 +1,6 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>
 /// Finds a sudden rise of the rate of failures. It is a scan statistic: of all recent starting points, it takes the one

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>
 /// The latest wave of failures of one object, and what is usual for that object. It is a fold over the times of the

@@ -1,6 +1,6 @@
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>Says when the failures of a problem happened.</summary>
 internal static class FailureWords

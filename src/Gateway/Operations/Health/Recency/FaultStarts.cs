@@ -1,6 +1,6 @@
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>
 /// Remembers when each unhealthy member and leader of an attached system failed. They share one alert, under which an

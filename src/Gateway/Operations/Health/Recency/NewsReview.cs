@@ -1,7 +1,7 @@
-using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Upgrades;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Gateway.Operations.Upgrades;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>Decides whether a problem that has been reported contains a fault that has not.</summary>
 internal static class NewsReview

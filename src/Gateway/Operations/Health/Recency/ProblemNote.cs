@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>
 /// What the gateways must remember about a problem, so that a restart neither repeats nor hides a notification. It is
@@ -49,7 +49,7 @@ internal sealed record ProblemNote(DateTimeOffset At)
     public bool IsLike(ProblemNote? other) => other is not null && other == this with { At = other.At, Wave = other.Wave };
 }
 
-/// <param name="Mark">The object's <see cref="Systems.ObjectActivity.Mark"/> during that time.</param>
+/// <param name="Mark">The object's <see cref="Backends.Systems.Assessment.ObjectActivity.Mark"/> during that time.</param>
 internal sealed record IdlePeriod(DateTimeOffset Since, long Mark)
 {
     /// <summary>Whether it began with activity that a gateway observed, rather than with a first reading.</summary>

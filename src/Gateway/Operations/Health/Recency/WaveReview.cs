@@ -1,6 +1,6 @@
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Recency;
 
 /// <summary>Follows the waves of every problem that counts failures, and adds their times to its verdict.</summary>
 internal sealed class WaveReview

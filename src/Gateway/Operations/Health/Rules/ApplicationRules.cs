@@ -1,14 +1,14 @@
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Elections;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Workflows;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Elections;
+using Quorate.Server.Primitives.Workflows;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>Workflows, client elections, the ledger, approvals and break-glass access.</summary>
 internal sealed class ApplicationRules(

@@ -1,11 +1,11 @@
 using Quorate.Core.Raft;
-using Quorate.Gateway.Backups;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.Backups;
 using static Quorate.Contracts.ProblemTarget;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 internal sealed record ClusterFacts(Topology Topology) : AreaFacts
 {

@@ -1,10 +1,10 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Replication.Regions;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>The documents that reject writes in any region of the process. The first region reports them.</summary>
 internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleArea

@@ -1,10 +1,10 @@
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Gateway.Cluster;
+using Quorate.Server.Cluster.Nodes;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <param name="View">Null outside Byzantine mode.</param>
 internal sealed record ConsortiumFacts(ConsortiumView? View, IReadOnlyList<ClusterLinkView> Links) : AreaFacts

@@ -1,9 +1,10 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Upgrades;
-using static Quorate.Gateway.Health.Finding;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Coverage;
+using Quorate.Gateway.Operations.Upgrades;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>Reports the parts of an attached system that the gateway can no longer read.</summary>
 internal static class CoverageFindings

@@ -1,8 +1,9 @@
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment;
+using Quorate.Server.Platform.Metrics;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>The rules that users write. Each compares a series with a threshold.</summary>
 internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, SystemRules systems) : IRuleArea

@@ -1,12 +1,12 @@
-using Quorate.Gateway.Archive;
-using Quorate.Gateway.Cache;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Operations.Archive;
+using Quorate.Gateway.Operations.Notifications;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Primitives.Cache;
 using static Quorate.Contracts.ProblemTarget;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 internal sealed record GatewayFacts(Topology Topology) : AreaFacts
 {

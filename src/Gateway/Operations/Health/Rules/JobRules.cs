@@ -1,10 +1,12 @@
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Metrics;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
-using JobQueue = Quorate.Gateway.Systems.Assessed<Quorate.Contracts.SystemQueue, Quorate.Gateway.Systems.JobAssessment>;
+using static Quorate.Gateway.Operations.Health.Finding;
+using JobQueue = Quorate.Gateway.Backends.Systems.Assessed<Quorate.Contracts.SystemQueue, Quorate.Gateway.Backends.Systems.Assessment.Queues.JobAssessment>;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>Words the assessments of job queues as findings. A value that is not available raises no problem.</summary>
 internal sealed class JobRules(SystemRules systems) : IRuleArea

@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <param name="Since">When the first waiter arrived.</param>
 /// <param name="Holder">The holder since <see cref="HeldSince"/>; null if there is none.</param>

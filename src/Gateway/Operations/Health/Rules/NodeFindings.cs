@@ -1,7 +1,7 @@
 using static Quorate.Contracts.ProblemTarget;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>Words the assessed conditions of the nodes as findings. It assesses nothing itself.</summary>
 internal static class NodeFindings

@@ -1,11 +1,12 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <param name="OldestAt">When the next message was enqueued; null if none is ready.</param>
 /// <param name="LastTakenAt">When a consumer was last active; now while one holds or awaits a message.</param>

@@ -1,8 +1,7 @@
-using Quorate.Gateway.Systems;
-using static Quorate.Gateway.Health.Finding;
-using Reader = Quorate.Gateway.Systems.Assessed<Quorate.Contracts.SystemLag, Quorate.Gateway.Systems.ReaderAssessment>;
+using static Quorate.Gateway.Operations.Health.Finding;
+using Reader = Quorate.Gateway.Backends.Systems.Assessed<Quorate.Contracts.SystemLag, Quorate.Gateway.Backends.Systems.Assessment.Readers.ReaderAssessment>;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>
 /// Words the assessments of consumer groups and replicas as findings, and says how long routine work lasts.

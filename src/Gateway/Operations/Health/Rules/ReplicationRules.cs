@@ -1,10 +1,10 @@
-using Quorate.Gateway.Blobs;
-using Quorate.Gateway.Regions;
-using Quorate.Gateway.Replication;
+using Quorate.Server.Replication.Blobs;
+using Quorate.Server.Replication.ReadReplicas;
+using Quorate.Server.Replication.Regions;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>Regions, read replicas and the chunks of blobs.</summary>
 internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, BlobMonitor blobs, RegionBlobs own) : IRuleArea

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>Describes the reading with which an alert of a degraded system ends.</summary>
 internal static class SystemEndings

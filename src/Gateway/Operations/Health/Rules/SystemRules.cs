@@ -1,10 +1,12 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Server.Platform.Hosting;
 using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Health.Finding;
+using static Quorate.Gateway.Operations.Health.Finding;
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) : AreaFacts
 {

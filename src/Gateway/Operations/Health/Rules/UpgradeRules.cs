@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <param name="Format">The log format of the cluster.</param>
 /// <param name="Obstacles">See <see cref="UpgradeObstacles"/>.</param>

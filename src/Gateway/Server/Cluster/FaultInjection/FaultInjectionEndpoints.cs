@@ -1,11 +1,12 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.FaultInjection;
+namespace Quorate.Server.Cluster.FaultInjection;
 
 /// <summary>Failures on demand. All of it answers 404 where fault injection is off.</summary>
 internal static class FaultInjectionEndpoints

@@ -1,9 +1,9 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
 using Quorate.Node;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.FaultInjection;
+namespace Quorate.Server.Cluster.FaultInjection;
 
 /// <summary>Lets anybody watch a failover: stops, starts, isolates and heals embedded nodes.</summary>
 public sealed class FaultInjector(EmbeddedCluster cluster, RegionLinkGate links, ChangeFeed feed) : IFaultInjector

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.FaultInjection;
+namespace Quorate.Server.Cluster.FaultInjection;
 
 /// <summary>
 /// Failures on demand, for nodes in this process. Every method may be repeated without further effect, answers with the state that

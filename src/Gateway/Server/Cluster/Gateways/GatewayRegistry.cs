@@ -1,8 +1,8 @@
-using Quorate.Engines.Links;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Settings;
+using Quorate.Logs.Links;
+using Quorate.Server.Cluster.Settings;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Cluster;
+namespace Quorate.Server.Cluster.Gateways;
 
 /// <param name="ClientName">Its name in the nodes' roll calls, or among the writers of a log backend.</param>
 /// <param name="Cluster">A restored backup has the gateways of another cluster.</param>

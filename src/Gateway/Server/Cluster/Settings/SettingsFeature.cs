@@ -1,8 +1,9 @@
 using System.Reflection;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Settings;
+namespace Quorate.Server.Cluster.Settings;
 
 /// <summary>What this gateway runs with, and where each value comes from. Secrets leave it for nobody.</summary>
 internal static class SettingsFeature

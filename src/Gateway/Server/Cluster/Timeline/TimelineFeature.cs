@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Timeline;
+namespace Quorate.Server.Cluster.Timeline;
 
 /// <summary>What happened, for people.</summary>
 internal static class TimelineFeature

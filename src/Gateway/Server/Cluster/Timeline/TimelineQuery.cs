@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Timeline;
+namespace Quorate.Server.Cluster.Timeline;
 
 /// <summary>Which entries of the timeline are asked for; null members stand for all.</summary>
 internal sealed record TimelineQuery(

@@ -1,9 +1,9 @@
 using System.Text;
-using Quorate.Gateway.Records;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Timeline;
+namespace Quorate.Server.Cluster.Timeline;
 
 /// <summary>
 /// The newest of what happened, over restarts of the gateway: in memory, and behind it as lines of JSON in the data directory. What the disk does not take is

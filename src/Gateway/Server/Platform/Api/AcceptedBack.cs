@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>Returned objects that a caller can send to an operation, in addition to those of its own path.</summary>
 internal sealed record AcceptedBack(Type[] Types);

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.Features;
 using Quorate.Core.StateMachine.Audit;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>What is known of whoever sent a request.</summary>
 /// <param name="Audit">Null for what only reads.</param>

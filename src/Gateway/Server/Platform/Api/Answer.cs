@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>
 /// Answers 200 with a small value as JSON, for endpoints that are called often. Nothing is flushed before the end: head and body leave in one

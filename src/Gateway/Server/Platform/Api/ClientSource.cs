@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>What clients have, or wait for, of one feature: any number of entries for each.</summary>
 internal sealed record ClientSource(Func<ClusterState, IEnumerable<ClientView>> Read);

@@ -2,9 +2,9 @@ using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>
 /// Changes an object, such as an account, a lock or an alert rule, under the request's <see cref="Precondition"/>.

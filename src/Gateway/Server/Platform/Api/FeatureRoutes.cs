@@ -1,7 +1,8 @@
 using Microsoft.Net.Http.Headers;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>The routes of a feature.</summary>
 internal sealed record FeatureRoutes(Action<IEndpointRouteBuilder> Map);

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Api.OpenApi;
 using Quorate.Node.Access;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>
 /// Checks <c>X-Fencing</c> for a write that is not one log entry, just before the write. The state machine checks the

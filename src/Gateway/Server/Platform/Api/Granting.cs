@@ -3,7 +3,7 @@ using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Locks;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 internal static class Granting
 {

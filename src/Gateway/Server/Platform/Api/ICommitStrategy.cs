@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>The steps of a write that depend on whether the writers of the log trust each other. Primitives use this instead of testing the mode.</summary>
 internal interface ICommitStrategy

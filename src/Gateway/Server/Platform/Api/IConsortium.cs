@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Consortium;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>The members that run in this process. It is registered only in Byzantine mode.</summary>
 /// <remarks>It names no type of that mode's assemblies, so that a Raft gateway loads none of them.</remarks>

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Routing.Patterns;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>Compiles each handler at its first request. The framework would compile all handlers at every start, at about 3 ms each.</summary>
 internal static class LazyRoutes

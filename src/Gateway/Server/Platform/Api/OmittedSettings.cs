@@ -2,9 +2,10 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Http.Features;
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Api.Input;
+using Quorate.Server.Platform.Api.Input;
+using Quorate.Server.Platform.Api.Retries;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>A definition as it is stored.</summary>
 /// <param name="Revision">What the cluster compares to detect a concurrent change; 0 if there is no definition.</param>

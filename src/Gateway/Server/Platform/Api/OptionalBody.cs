@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>Marks an operation whose JSON body has no required member. An absent body is read as <c>{}</c>.</summary>
 internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature

@@ -1,7 +1,7 @@
-using Quorate.Engines.Links;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Logs.Links;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 internal static class OwnNodes
 {

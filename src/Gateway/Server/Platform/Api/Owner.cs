@@ -6,7 +6,7 @@ using Quorate.Core.StateMachine.Sessions;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Core.StateMachine.Workflows;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>
 /// Whoever makes something has it for himself: a session, the receipts of messages, an upload, an answer that is remembered. Somebody else who knows its id, or guesses it, may not use it, unless he manages

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>What the handler of a read returns: how the replicated state is read, which then has every write that was acknowledged before.</summary>
 internal class QueryAs<TAnswer>(Func<ClusterClient, CancellationToken, Task<IResult>> answer) : IResult, IEndpointMetadataProvider

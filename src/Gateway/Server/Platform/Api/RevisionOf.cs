@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Definitions;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>Metadata of endpoints whose thing can become another while people think: the revision that an approval is for.</summary>
 /// <param name="Read">Takes the name that the path has, and the body. What it answers is compared as JSON.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>
 /// Timers that fire at multiples of 100 ms on the system's timer clock. An idle process spends more CPU on waking threads than on its periodic

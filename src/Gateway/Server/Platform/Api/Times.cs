@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>Times of the replicated state as callers see them.</summary>
 internal static class Times

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Access;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>
 /// Finds responses that were stored under an <c>Idempotency-Key</c> before sign-in was on. They belong to no account, so any caller's retry gets them.

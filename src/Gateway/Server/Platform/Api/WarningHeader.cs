@@ -1,6 +1,6 @@
 using Microsoft.Net.Http.Headers;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api;
 
 /// <summary>The <c>Warning</c> header with the code 299 (RFC 7234 §5.5).</summary>
 internal static class WarningHeader

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// The hosts that the gateway responds to. In DNS rebinding, an attacker points a name of their own at the gateway, so that their page can read its

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Web pages that may use the gateway beside its own, by their origin: <c>Gateway:AllowedOrigins</c>.</summary>
 internal static class AllowedOrigins

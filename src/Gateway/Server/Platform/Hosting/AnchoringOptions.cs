@@ -1,7 +1,8 @@
 using System.Numerics;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>The settings of anchoring. It is not a record, whose text would contain the URL. Errors quote neither the URL nor the key file's name.</summary>
 internal sealed class AnchoringOptions(Uri url, long chainId, byte[] key, TimeSpan interval)

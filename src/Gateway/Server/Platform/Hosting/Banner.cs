@@ -1,6 +1,7 @@
 using System.Reflection;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>What the process says when it is up: what runs where, and which link to open.</summary>
 internal static class Banner

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// The connections that a server has at the same time. Whoever reaches it can open any number of them, so a full house closes no door: the one that has

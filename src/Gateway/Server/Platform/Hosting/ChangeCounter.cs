@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Replication;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Counts the changes of documents in a cluster's committed log by kind, since this gateway started.</summary>
 public sealed class ChangeCounter

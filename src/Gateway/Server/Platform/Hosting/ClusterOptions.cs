@@ -1,12 +1,13 @@
 using System.Net;
 using System.Security.Cryptography;
 using Quorate.Client.Coordination;
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 using Quorate.Node;
 using Quorate.Node.Storage;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Which cluster the gateway serves: the section <c>Cluster</c> of the configuration.</summary>
 /// <param name="EmbeddedNodes">Nodes inside this process; 0 when <paramref name="Members"/> run elsewhere.</param>

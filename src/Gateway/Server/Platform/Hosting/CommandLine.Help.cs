@@ -1,5 +1,5 @@
 // Generated from GatewaySettings: UPDATE_REFERENCE=1 dotnet test tests/Gateway.Tests --filter Generated
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 public static partial class CommandLine
 {

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Short options of the command line, translated to configuration keys.</summary>
 public static partial class CommandLine

@@ -1,6 +1,6 @@
 using Quorate.Node.Transport;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Bounds connections by the number of files that the process may have open, of which each is one. A process without any left cannot

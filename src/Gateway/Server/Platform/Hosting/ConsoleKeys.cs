@@ -5,7 +5,7 @@ using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// The keys that protect what the console leaves in browsers, in files that outlive the process. What the disk does not take, as when it is full, is kept in memory

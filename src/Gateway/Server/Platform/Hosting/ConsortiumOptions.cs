@@ -1,6 +1,7 @@
 using Quorate.Client.Coordination;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>The settings of Byzantine mode.</summary>
 /// <param name="GenesisFile">Null: all members run in this process.</param>

@@ -1,8 +1,9 @@
 using System.Text;
 using Quorate.Client.Coordination;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Conflicts arise only between regions, so the demo runs two, unless the settings or existing data determine the cluster's layout.</summary>
 internal static class DemoLayout

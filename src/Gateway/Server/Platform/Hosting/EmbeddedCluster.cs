@@ -5,7 +5,7 @@ using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Nodes inside the gateway's process, as real as anywhere else: each has a data directory, a listener on loopback and threads of

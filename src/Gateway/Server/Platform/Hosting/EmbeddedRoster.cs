@@ -1,8 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Upgrades;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Upgrades;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Which nodes belong to a data directory. The founders are written down before the first node starts, and hold from then on whatever is

@@ -1,7 +1,8 @@
 using System.Net;
 using Quorate.Client.Coordination;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Reads and checks the gateway's own settings.</summary>
 internal static class GatewayConfiguration

@@ -6,8 +6,9 @@ using Microsoft.Extensions.Configuration.Json;
 using Microsoft.Extensions.Configuration.Memory;
 using Microsoft.Extensions.FileProviders;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 internal static class GatewayHostExtensions
 {

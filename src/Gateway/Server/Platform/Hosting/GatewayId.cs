@@ -3,7 +3,7 @@ using System.Text;
 using Quorate.Node.Clients;
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>What this gateway is called among the others. It lasts as long as its data directory; where that cannot be written, as long as the process.</summary>
 internal sealed class GatewayId(ClusterOptions options)

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Quorate.Node.Hosting;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Runs the gateway as a process: one clear line and exit code 2 for invalid configuration, 1 after a fault, and 0 after Ctrl+C.

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Receives each region's client as early as possible. A client replays the log as soon as it connects, which is before hosted

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Is told of each request of the server when its handler is done, however that ended. <see cref="BoundedConnections"/> waits for this anyway; a middleware that did so too, or

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Lets whoever reads what this process prints into the console.</summary>
 internal interface ISignInLinks

@@ -2,8 +2,9 @@ using System.Net;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Where the server listens: on this machine alone, unless callers sign in and what they say is encrypted on its way. Judged is what the server is about to bind, from

@@ -1,6 +1,6 @@
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>An immutable value that is also stored in a file. If the disk fails, the value in memory still applies.</summary>
 internal sealed class LocalCopy<T>

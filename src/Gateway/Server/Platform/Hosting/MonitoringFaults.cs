@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <param name="At">The time of the last failure.</param>
 internal sealed record MonitoringFault(string Task, string Error, DateTimeOffset At, DateTimeOffset LoggedAt);

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Where this gateway can be reached from its own process; known once it listens.</summary>
 internal sealed class OwnAddress

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>What this process shows to itself where it asks its own API; null where nobody signs in, and before there is one.</summary>
 public sealed class OwnToken

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Who else vouches for callers: <c>Auth:Oidc</c> for people, <c>Auth:Jwt</c> for programs. What they may do follows from their groups there, by <c>Auth:Groups</c>.</summary>
 internal static class ProviderConfiguration

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.GatewayRecords;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>The place of one store in the table of gateway records.</summary>
 /// <param name="MaxBytes">For all of its records, as <see cref="GatewayRecordTable.SizeOf"/> counts them.</param>

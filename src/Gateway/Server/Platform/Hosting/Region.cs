@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>A region whose cluster is reached through this process.</summary>
 /// <param name="Options">Of its cluster.</param>

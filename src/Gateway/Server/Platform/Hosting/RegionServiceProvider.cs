@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Resolves a service from a region's container, or from the process if the region does not register it. Regions therefore share every process-wide

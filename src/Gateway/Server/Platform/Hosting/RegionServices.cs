@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// What the features have for each region that this process serves. The first region's services are those of the process; each other region has some of its

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>The regions that this process serves. What a request means that names none is the first.</summary>
 public sealed class RegionSet : IAsyncDisposable

@@ -1,11 +1,12 @@
 using System.Net;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 using Quorate.Node;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Reads and checks the section <c>Regions</c>. Every mistake gets a sentence that names its key.</summary>
 internal sealed class RegionsConfiguration

@@ -1,9 +1,9 @@
 using System.Net;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 using Quorate.Node.Transport;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Which regions there are, and which of them this process serves: the section <c>Regions</c> of the configuration.</summary>
 /// <param name="All">Ids of all regions, in the order of the configuration. One, when nothing is configured: there are no regions then.</param>

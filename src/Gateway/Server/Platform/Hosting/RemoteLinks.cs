@@ -1,10 +1,10 @@
 using System.Net;
 using Quorate.Core.Raft;
-using Quorate.Engines.Links;
-using Quorate.Engines.Logs;
+using Quorate.Logs.Links;
+using Quorate.Logs.Logs;
 using Quorate.Node.Transport;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Links to nodes in processes of their own, or to the engine that takes their place.</summary>
 internal static class RemoteLinks

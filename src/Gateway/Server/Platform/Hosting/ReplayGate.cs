@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// While a mirror replays the log (<see cref="ClusterClient.IsReplaying"/>), it passes through past states. Nothing may sample, publish or alert from them.

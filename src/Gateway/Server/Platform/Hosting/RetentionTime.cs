@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// A <see cref="RetentionClock"/> in memory, for records that are deleted at their expiry. Thread-safe.

@@ -1,8 +1,9 @@
-using Quorate.Engines.Connections;
+using Quorate.Logs.Connections;
 using Quorate.Node.Storage;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Settings that only we may know. Options of a process are shown to every user of the machine, so that each of these comes from the environment,

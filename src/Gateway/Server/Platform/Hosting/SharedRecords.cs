@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using Quorate.Core.StateMachine.GatewayRecords;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>One kind of what gateways agree on through the replicated state, as JSON.</summary>
 /// <remarks>

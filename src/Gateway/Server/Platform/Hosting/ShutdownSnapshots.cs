@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>
 /// Lets the embedded nodes take a snapshot while the other services stop. The snapshots begin before the audit log records its final position,

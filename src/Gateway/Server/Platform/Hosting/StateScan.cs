@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <summary>Reads all objects of one table of the mirror in steps, between which writes continue.</summary>
 internal sealed class StateScan<TItem, TFacts>(

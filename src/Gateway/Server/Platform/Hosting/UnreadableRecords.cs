@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting;
 
 /// <param name="Name">The name of a replicated record, or the path of a file within the data directory.</param>
 internal sealed record UnreadableRecord(string Name, string Error);

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>Answers OPTIONS with the methods of a path (RFC 9110 §9.3.7). Routing knows them: it names them when a method is none of them.</summary>
 internal sealed class AllowedMethods(RequestDelegate next)

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.ResponseCompression;
 using Microsoft.Extensions.Options;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>
 /// Compresses answers to reads for those who accept it. Not those to writes: they are small, and one that grants something must leave in one piece, so

@@ -1,6 +1,6 @@
 using Microsoft.Net.Http.Headers;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>
 /// Bodies that come compressed are unpacked before anybody reads them, and what comes out is what counts for all limits. Those of blobs stay as they

@@ -7,7 +7,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>What one event of a stream carries.</summary>
 /// <param name="Id">What a client that was cut off sends as <c>Last-Event-ID</c>; null: it goes on from the event before.</param>

@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>A body that could not be read. Whoever reads it learns why: some endpoints count what is too large for them.</summary>
 internal sealed class FailedBody(BadHttpRequestException error) : PipeReader, IRequestBodyPipeFeature

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>HEAD works wherever GET does (RFC 9110 §9.3.2): the same handler runs, and the server leaves its body out.</summary>
 internal static class HeadRequests

@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>The body of an answer that is kept back until it is certain what to answer.</summary>
 internal sealed class HeldBody : IHttpResponseBodyFeature, IDisposable

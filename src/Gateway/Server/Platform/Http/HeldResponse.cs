@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>Status and headers of an answer that is kept back, see <see cref="HeldBody"/>.</summary>
 internal sealed class HeldResponse : HttpResponseFeature

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>Endpoint metadata that inspects a JSON body before the endpoint reads it. It shares the one parse of <see cref="JsonBodies"/>.</summary>
 internal interface IJsonBodyCheck

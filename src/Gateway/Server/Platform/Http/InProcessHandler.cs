@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>Hands the requests of an <see cref="HttpClient"/> to a pipeline without a socket. Answers are streamed, and a caller who leaves aborts its request.</summary>
 /// <param name="close">Called when it is disposed.</param>

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.Net.Http.Headers;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>
 /// Rules for every JSON body, regardless of its reader: a byte order mark is skipped (RFC 8259 §8.1), and a member that is given twice is refused,

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>Finds the member that is given twice in a JSON text of which it is known that something is wrong.</summary>
 internal static class RepeatedMember

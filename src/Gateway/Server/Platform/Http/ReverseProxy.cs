@@ -1,8 +1,9 @@
 using System.Net;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Diagnostics;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>
 /// Gives a request the scheme, host and sub-path by which the caller addressed it. The rest of the gateway routes and redirects as if it were at the root:

@@ -1,6 +1,6 @@
 using System.IO.Pipelines;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>Keeps proxies from cutting a connection on which nothing is said for long.</summary>
 internal static class SignsOfLife

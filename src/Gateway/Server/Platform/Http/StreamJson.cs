@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Quorate.Gateway.Http;
+namespace Quorate.Server.Platform.Http;
 
 /// <summary>The JSON of pushed messages. The part that many subscribers share is serialized once, and then copied into each message.</summary>
 /// <remarks>SignalR's groups cannot do this: they send invocations, whereas each item of a stream carries the id of its own subscription.</remarks>

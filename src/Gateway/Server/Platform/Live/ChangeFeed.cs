@@ -1,7 +1,7 @@
-using Quorate.Gateway.Records;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>The topics that the features registered, fed from the mirror's changes and from the gateway's own watchers.</summary>
 public sealed class ChangeFeed : IDisposable

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A ring of the names that changed last, each with its log index. Not thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A position in a cluster's history, written as <c>version@cluster</c>.</summary>
 /// <param name="Cluster">A <see cref="ClusterTag.Number"/>; null if the position is a version alone.</param>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A cluster's id, and the number by which positions name that cluster.</summary>
 /// <param name="Number">See <see cref="LiveMessage.Cluster"/>. Null while the cluster has no id.</param>

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Options;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>Applies the limit of a request body to a hub call. The limit of a hub message is higher, because it includes the envelope.</summary>
 internal sealed class HubBodyLimit(IOptions<GatewayOptions> options) : IHubFilter

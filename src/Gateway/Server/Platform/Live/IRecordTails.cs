@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>Tails the topics of attached systems.</summary>
 internal interface IRecordTails

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.GatewayRecords;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A topic whose versions are positions in the cluster's history, which a restore can undo. See <see cref="LiveTopics.Since"/>.</summary>
 internal interface IReplicatedTopic

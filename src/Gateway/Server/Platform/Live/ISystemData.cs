@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>The values, channels and locks of attached systems. Each method throws <see cref="BadHttpRequestException"/> to reject the request.</summary>
 internal interface ISystemData

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>
 /// One topic of the live feed. Subscribers pull: a topic keeps a bounded history for everybody and nothing per subscriber, so that

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>
 /// A topic over named things in the replicated state. Its versions are log indexes, so a subscriber may resume at any gateway.

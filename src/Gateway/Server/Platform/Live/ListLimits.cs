@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>The number of waiters and holders that the view of a lock or election lists. Null lists all of them.</summary>
 internal sealed record ListLimits(int? Waiters, int? Holders)

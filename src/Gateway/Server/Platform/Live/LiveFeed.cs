@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>Topics as a stream of messages, for everybody who follows them: over the hub or as server-sent events.</summary>
 public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)

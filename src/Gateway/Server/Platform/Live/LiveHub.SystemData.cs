@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.SignalR;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Api.Input;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.Input;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 // These methods take the bodies of the REST routes, and are audited under the same operations. An error's message contains its code.
 public sealed partial class LiveHub

@@ -1,10 +1,9 @@
 using Microsoft.AspNetCore.SignalR;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>The live feed: for each topic first a snapshot (or, when resuming, what was missed), then deltas.</summary>
 /// <param name="gateway">The services of the whole gateway; those of a request may be a region's.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>What features register at the live feed.</summary>
 internal static class LiveServiceCollectionExtensions

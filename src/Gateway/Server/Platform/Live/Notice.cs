@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>Something that operators want to be told of.</summary>
 /// <param name="Topic">What kind of thing happened: <c>system.lock.forced</c>.</param>

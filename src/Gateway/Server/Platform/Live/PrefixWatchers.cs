@@ -1,6 +1,6 @@
 using Quorate.Node.Hosting;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A topic that wakes its subscriber itself, because most changes of its version do not concern the subscriber.</summary>
 internal interface ISelectiveTopic : ITopic

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>
 /// The last event that a client has seen. A browser that reconnects sends it in a header, with the same URL as before.

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A topic that is a stream of items: the newest are kept, each item is one version.</summary>
 /// <param name="capacity">Items kept.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A delay whose callers share one timer if they begin within a few milliseconds. It lasts up to that much longer. Thread-safe.</summary>
 internal sealed class SharedDelay(TimeSpan delay)

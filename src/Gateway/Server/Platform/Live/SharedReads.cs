@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>Keeps a region's latest reads of the live feed, so that subscribers with the same view read and serialize a change once.</summary>
 /// <remarks>This is only a cache. A subscriber that does not find its next step here reads the topic itself. Thread-safe.</remarks>

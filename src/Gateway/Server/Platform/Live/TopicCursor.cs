@@ -1,7 +1,7 @@
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>One subscriber's position in one topic. It takes its next step from <see cref="SharedReads"/> if another subscriber has already read it.</summary>
 internal sealed class TopicCursor : IDisposable

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>A topic that is one value, sent whole whenever it changes.</summary>
 public sealed class ValueTopic<T>(string name, T initial) : IFedTopic<T>

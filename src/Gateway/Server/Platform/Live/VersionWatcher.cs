@@ -1,6 +1,6 @@
 using Quorate.Node.Hosting;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>
 /// Wakes the subscribers of a topic when its version changes. One loop compares the versions for all subscribers, so a change to another topic costs

@@ -1,6 +1,6 @@
 using Quorate.Node.Hosting;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>Waiters grouped by what they wait for. Each operation costs O(1) for each waiter, and a key without waiters costs one look-up.</summary>
 /// <remarks>Waking removes a waiter, so it adds itself again before each read. Thread-safe.</remarks>

@@ -1,9 +1,9 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Live;
+namespace Quorate.Server.Platform.Live;
 
 /// <summary>Topics of the live feed as server-sent events, for clients without SignalR.</summary>
 internal static class WatchEndpoints

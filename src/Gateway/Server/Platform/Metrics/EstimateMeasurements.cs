@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>
 /// Passes an <see cref="Estimate"/> through an instrument. A bound has an additional last tag: <see cref="GatedMeter"/>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>The number of failures in one second.</summary>
 /// <param name="At">Unix time in seconds.</param>

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Diagnostics;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>Creates instruments that follow the <see cref="ReplayGate"/>: a metric of the replicated state has no series while its region replays.</summary>
 /// <param name="export">If set, it owns the gauges and counters.</param>

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>Metric families that are written for each scrape instead of being collected from instruments.</summary>
 internal interface IScrapeSection

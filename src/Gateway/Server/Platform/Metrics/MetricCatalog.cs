@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 internal sealed record MetricInfo(string Name, string Description, IReadOnlyList<string> Labels);
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>
 /// A metric with series for each queue, lock or consumer group. There can be too many objects to export and archive, so only the tracked ones are.

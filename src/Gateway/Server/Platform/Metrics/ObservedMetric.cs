@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>A gauge or counter whose series are read for each export.</summary>
 internal interface IObservedMetric : IDisposable

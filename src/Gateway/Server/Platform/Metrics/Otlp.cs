@@ -3,7 +3,7 @@ using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Quorate.Node.Diagnostics;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>Metrics, traces and logs for a collector of OpenTelemetry, which the standard's own variables name.</summary>
 internal static class Otlp

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>The series that alerting needs.</summary>
 internal interface ISeriesDemand

@@ -2,9 +2,9 @@ using System.Diagnostics.Metrics;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>What the process measures, at <c>/metrics</c>: in the Prometheus text format, or as OpenMetrics for who asks for that.</summary>
 internal static class Prometheus

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>A series that <see cref="SeriesSampler"/> has read in the current or the previous round.</summary>
 internal sealed class SampledSeries(SeriesSelector selector, KeyValuePair<string, object?>[] labels)

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>The beat of everything that makes rates of counters.</summary>
 internal static class Sampling

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>A track as files and the archive store it. Members can be added but not renamed.</summary>
 /// <param name="Changes">

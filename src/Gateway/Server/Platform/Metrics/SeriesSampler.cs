@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 internal readonly record struct SeriesSample(SeriesSelector Series, double Value)
 {

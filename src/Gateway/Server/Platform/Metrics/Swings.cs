@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>
 /// The largest ups and downs of a backlog. A swing leads from one low point over a peak to the next low point. Smaller

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>Shares a scan of a table among rules, samplers and scrapes. Its result is reused for 50 times as long as it took, and at most 10 seconds.</summary>
 internal sealed class ThrottledScan<T>(Func<T> scan, TimeProvider time)

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>The objects at the top of a ranking. An object stays for a while after it drops out, so that its chart also shows the recovery.</summary>
 /// <param name="rank">Returns the candidates, highest first.</param>

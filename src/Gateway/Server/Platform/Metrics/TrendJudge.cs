@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>
 /// Judges the track of a backlog. It is the only source of directions, rates and predicted ends.

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>The tracks of the cluster's own objects. Each reading is judged once, when it is added.</summary>
 internal sealed class TrendSet

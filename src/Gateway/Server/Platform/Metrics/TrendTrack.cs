@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Metrics;
+namespace Quorate.Server.Platform.Metrics;
 
 /// <summary>What one poll found out about a backlog.</summary>
 /// <param name="In">A counter of arrivals. If it decreases, the object was recreated.</param>

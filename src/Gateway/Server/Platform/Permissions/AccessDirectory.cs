@@ -4,7 +4,7 @@ using System.Text;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Consortium;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// Finds out who calls and what he may do, from this gateway's own copy of the state: that needs no quorum. What was found is remembered until anything about access changes.

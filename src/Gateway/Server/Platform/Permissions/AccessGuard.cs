@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// Lets a request through when its caller may do what the endpoint needs. Who calls is said by a bearer token or, in browsers, by the cookie that signing in left. An endpoint of the API that

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Why somebody is not let in, or may not do what he asks.</summary>
 internal static class AccessProblems

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>A limit that all accounts share, and that no single account can use up.</summary>
 /// <remarks>

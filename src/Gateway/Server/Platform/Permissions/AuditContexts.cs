@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Metadata of ordinary writes that are no entry of the log: the audit is told of them.</summary>
 internal sealed class ChangesBesideTheLog;

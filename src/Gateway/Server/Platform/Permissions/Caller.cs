@@ -1,8 +1,8 @@
 using System.Security.Claims;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Who asks, and what he may do.</summary>
 internal sealed record Caller(SignedIn SignedIn, Rights Rights)

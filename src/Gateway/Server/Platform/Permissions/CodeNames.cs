@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// Tells the name of a function or class from free text, which is a payload. Bull and BullMQ take any text as a job's

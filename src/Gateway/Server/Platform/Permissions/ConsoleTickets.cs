@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>With these the console asks the API for whoever sits before it: the browser's cookie does not say what was shown, only who it was. They are good as long as that is.</summary>
 internal sealed class ConsoleTickets(IDataProtectionProvider protection)

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Access;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Somebody has broken the glass: for a while he is an administrator who needs nobody to agree.</summary>
 /// <param name="Person">See <see cref="Caller.Person"/>.</param>

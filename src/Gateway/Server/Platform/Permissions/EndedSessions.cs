@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// The browser sessions that were signed out and have not expired yet. Each gateway keeps the whole set in a file, so

@@ -2,9 +2,9 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Primitives;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// Gives the user of an OpenID provider the roles that the current configuration maps to the user's groups. A session

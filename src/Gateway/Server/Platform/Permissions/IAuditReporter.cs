@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Audit;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Records an event that produces no log entry, such as a denied request. Registered only when callers sign in.</summary>
 internal interface IAuditReporter

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// Several job libraries keep the jobs of all queues in one set, so the number of scanned entries reveals other queues. A caller with a part

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// Keeps the option <c>payloads</c> of each attached system in the replicated state. Incidents and approvals outlive a system, and its

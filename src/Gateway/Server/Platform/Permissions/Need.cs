@@ -1,6 +1,6 @@
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>What a caller must be allowed to. It stands with the declaration of the routes, and an endpoint without one answers nobody.</summary>
 /// <param name="Area">One of <see cref="AccessAreas"/>; empty: an account, whatever it may do; null: nothing.</param>

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Audit;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Names what a request changes beyond its path, for the <c>parts</c> of an audit entry that has no command in the log.</summary>
 /// <remarks>A note has no member for parts, so they follow its resource. The separator cannot occur in an escaped path.</remarks>

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// The requests under way, each of which ends when its caller is not let in any more, or has lost a right. Any request can last: it may wait for a lock or a message, send its body slowly,

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Audit;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Reads the option <c>payloads</c> of the attached systems.</summary>
 internal interface IPayloadPolicies

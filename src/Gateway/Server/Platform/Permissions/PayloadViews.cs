@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http.HttpResults;
 using static Quorate.Contracts.PayloadPolicies;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Declares what remains of each response about an attached system when its payloads are hidden.</summary>
 /// <remarks>

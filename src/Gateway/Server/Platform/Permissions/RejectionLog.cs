@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.IdentityModel.Protocols;
 using Quorate.Node.Diagnostics;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Logs why a credential was rejected. The caller is not authenticated, so the response says less.</summary>
 internal sealed partial class RejectionLog(ILogger<RejectionLog> logger)

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Takes each proof once. What is too old to be remembered is not taken at all.</summary>
 /// <param name="lasts">For how long a proof is good.</param>

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.RateLimiting;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// How much one account may ask of this gateway, and how often somebody at one address may fail to say who he is. Only failures count there: whoever has a good token is not shut out by

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using Quorate.Core.StateMachine.Access;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>What somebody may do: grants add up, and what none of them allows is refused.</summary>
 internal sealed class Rights(string? account, IReadOnlyList<string> roles, IReadOnlyList<AccessGrant> grants)

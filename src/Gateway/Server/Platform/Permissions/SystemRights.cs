@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>Applies <see cref="AccessGrant.AllowsInSystem"/> to the objects and rows of attached systems.</summary>
 /// <remarks>

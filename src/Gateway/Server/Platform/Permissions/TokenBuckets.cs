@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Threading.RateLimiting;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>
 /// A token bucket for each key, replenished when it is used. A <see cref="PartitionedRateLimiter"/> would wake an idle process ten times per second.

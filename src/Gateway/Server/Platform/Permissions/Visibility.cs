@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Replication;
 
-namespace Quorate.Gateway.Permissions;
+namespace Quorate.Server.Platform.Permissions;
 
 /// <summary>What somebody sees of answers that are made once for everybody, and name things of many owners. The same holds over REST and in the live feed.</summary>
 internal static class Visibility

@@ -2,9 +2,9 @@ using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using Quorate.Csv;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>Rows as a file: lines of JSON, or CSV with a column for each member of the rows' type.</summary>
 internal static class Export

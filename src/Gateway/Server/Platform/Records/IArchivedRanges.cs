@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>Ensures that an export or a replay does not lack records that this gateway has seen.</summary>
 internal interface IArchivedRanges

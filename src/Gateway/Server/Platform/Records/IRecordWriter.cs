@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>Accepts records for the archive. A call never waits for a disk or a database.</summary>
 internal interface IRecordWriter

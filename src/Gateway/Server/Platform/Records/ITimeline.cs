@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>Stores the notices that the live feed reports.</summary>
 public interface ITimeline

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>
 /// Collects the periods in which a list lacks corrupt records. A corrupt line has no time of its own, so its period is

@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>An export or a replay that is known to lack records fails, unless the caller asks for the rest.</summary>
 internal static class MissingRecords

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>The archive of a server without the Operations module. It stores nothing and rejects reads.</summary>
 internal sealed class NoArchive : RecordReader, IRecordWriter

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>Which records are read; times that are null leave that end open.</summary>
 internal sealed record RecordRange(string Kind, string Region, DateTimeOffset? From, DateTimeOffset? To, bool OldestFirst = false)

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Quorate.Gateway.Records;
+namespace Quorate.Server.Platform.Records;
 
 /// <summary>What records are of.</summary>
 internal static class RecordKinds

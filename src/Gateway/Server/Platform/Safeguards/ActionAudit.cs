@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Safeguards;
+namespace Quorate.Server.Platform.Safeguards;
 
 /// <summary>Names what the body of an action selects, for the audit log.</summary>
 internal static class ActionAudit

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace Quorate.Gateway.Safeguards;
+namespace Quorate.Server.Platform.Safeguards;
 
 /// <summary>Validates the body of an action: its members against the declaration, and then their values.</summary>
 internal static class ActionRequests

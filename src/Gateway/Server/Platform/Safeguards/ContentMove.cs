@@ -1,7 +1,7 @@
 using System.Text;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Safeguards;
+namespace Quorate.Server.Platform.Safeguards;
 
 /// <summary>
 /// The stored content that one request copies or moves. Content must not reach a place where the caller can read it, under any name and

@@ -1,7 +1,7 @@
 using System.Text;
-using static Quorate.Gateway.Safeguards.ActionRequests;
+using static Quorate.Server.Platform.Safeguards.ActionRequests;
 
-namespace Quorate.Gateway.Safeguards;
+namespace Quorate.Server.Platform.Safeguards;
 
 /// <summary>The members of an action that select or describe jobs.</summary>
 internal static class JobRequests

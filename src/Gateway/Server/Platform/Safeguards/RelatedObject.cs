@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Safeguards;
+namespace Quorate.Server.Platform.Safeguards;
 
 /// <summary>A topic or queue that an action changes although the request does not name it.</summary>
 /// <param name="Relation">The beginning of a sentence that explains the change without naming the object.</param>

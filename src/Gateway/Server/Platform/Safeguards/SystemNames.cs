@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Safeguards;
+namespace Quorate.Server.Platform.Safeguards;
 
 /// <summary>A name against which grants are matched.</summary>
 /// <param name="IsPrefix">Whether it stands for every name that begins with it.</param>

@@ -1,6 +1,6 @@
-using static Quorate.Gateway.Safeguards.ActionRequests;
+using static Quorate.Server.Platform.Safeguards.ActionRequests;
 
-namespace Quorate.Gateway.Safeguards;
+namespace Quorate.Server.Platform.Safeguards;
 
 /// <summary>The members of an action that describe a Kafka topic.</summary>
 internal static class TopicRequests

@@ -1,6 +1,6 @@
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Upgrades;
+namespace Quorate.Server.Platform.Upgrades;
 
 /// <summary>Early releases let an embedded node share its directory with the gateway's files of the same name.</summary>
 internal static class SharedNodeDirectory

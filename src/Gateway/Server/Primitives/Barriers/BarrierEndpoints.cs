@@ -1,10 +1,10 @@
 using Quorate.Core.StateMachine.Barriers;
 using Quorate.Core.StateMachine.Definitions;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Barriers;
+namespace Quorate.Server.Primitives.Barriers;
 
 /// <summary>Barriers: their routes, and what the results of their commands are to callers.</summary>
 internal static class BarrierEndpoints

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Barriers;
 
-namespace Quorate.Gateway.Barriers;
+namespace Quorate.Server.Primitives.Barriers;
 
 /// <summary>The list of barriers.</summary>
 internal sealed class BarriersTable : ITable<BarrierState>

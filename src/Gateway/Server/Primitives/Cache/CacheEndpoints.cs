@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Cache;
-using Quorate.Gateway.Kv;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Kv;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 internal static class CacheEndpoints
 {

@@ -1,8 +1,8 @@
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 internal static class CacheFeature
 {

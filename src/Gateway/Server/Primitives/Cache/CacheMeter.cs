@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>The instruments of the cache.</summary>
 internal sealed class CacheMeter(CacheService cache) : IInstruments

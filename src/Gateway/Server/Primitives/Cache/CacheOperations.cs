@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Cache;
-using Quorate.Gateway.Kv;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Kv;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>What transactions and batches do with the cache.</summary>
 internal sealed class CacheOperations(ClusterClient cluster) : IOperations

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>Settings of the cache: the section <c>Cache</c>, and <c>ConnectionStrings:Redis</c>.</summary>
 internal sealed record CacheOptions

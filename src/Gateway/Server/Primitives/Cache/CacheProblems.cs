@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Cache;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>The problems of the cache.</summary>
 internal static class CacheProblems

@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
-using Quorate.Gateway.Kv;
+using Quorate.Server.Primitives.Kv;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>Answers a <see cref="CacheView"/>, with the value copied as the bytes that are stored, and the revision as <c>ETag</c>.</summary>
 internal sealed class CacheResult(CacheHit hit, LeaseCalendar calendar) : IResult, IEndpointMetadataProvider

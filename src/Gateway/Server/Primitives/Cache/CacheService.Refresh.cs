@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>What Redis did not get, because it was away, and gets when it is back.</summary>
 internal sealed partial class CacheService

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Cache;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>How the cache does.</summary>
 internal sealed partial class CacheService

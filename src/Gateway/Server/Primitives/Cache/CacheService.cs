@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Cache;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>A value and where it was found.</summary>
 /// <param name="Item">With its value.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 internal static class CacheViews
 {

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>
 /// Keeps requests from waiting for a server that does not answer. It opens after a few failures in a row and closes only when a check, which no

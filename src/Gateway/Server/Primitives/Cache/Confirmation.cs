@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>
 /// Bounds how old an answer from this gateway's memory can be. The log takes out of it what has been overwritten; but a gateway that is cut off does

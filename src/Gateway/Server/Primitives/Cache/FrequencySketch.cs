@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>
 /// Roughly how often keys were asked for lately, in a few bits per key: a count-min sketch of 4-bit counters, four per key, all halved from time to

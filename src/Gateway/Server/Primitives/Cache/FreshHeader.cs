@@ -1,9 +1,9 @@
 using System.Reflection;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>Whether a read must not be answered from the gateway's own memory.</summary>
 internal sealed record FreshHeader(bool Value) : IBindable<FreshHeader>

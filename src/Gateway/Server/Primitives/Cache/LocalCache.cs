@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>
 /// Values by key within a bound of bytes, kept by how often they are asked for (W-TinyLFU; docs/adr/0008 has the measurement that speaks for it).

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 internal enum ReadEnd
 {

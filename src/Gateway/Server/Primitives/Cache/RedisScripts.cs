@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>What must be one step in Redis. The stamp is 16 hexadecimal digits, so that stamps compare as texts.</summary>
 internal static class RedisScripts

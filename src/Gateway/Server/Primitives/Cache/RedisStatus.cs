@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 public enum RedisState
 {

@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>The connection, and the watch over it: requests do not find out at their own cost that Redis is back.</summary>
 public sealed partial class RedisStore

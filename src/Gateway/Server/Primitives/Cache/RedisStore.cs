@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>
 /// Values in a Redis, each with the stamp of the write it comes from. Redis is trusted with bytes only: it may be away, hang, lose everything or come

@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>Which Redis, and how much patience it gets.</summary>
 public sealed record RedisStoreOptions

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace Quorate.Gateway.Cache;
+namespace Quorate.Server.Primitives.Cache;
 
 /// <summary>A value and the stamp of the write it comes from. Stamps grow from write to write.</summary>
 public readonly record struct StampedValue(long Stamp, ReadOnlyMemory<byte> Value)

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Counters;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Counters;
+namespace Quorate.Server.Primitives.Counters;
 
 /// <summary>Counters: their routes, and what the results of their commands are to callers.</summary>
 internal static class CounterEndpoints

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Counters;
+namespace Quorate.Server.Primitives.Counters;
 
 /// <summary>What transactions and batches do with counters.</summary>
 internal sealed class CounterOperations : IOperations

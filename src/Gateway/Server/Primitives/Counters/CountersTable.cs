@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Counters;
 
-namespace Quorate.Gateway.Counters;
+namespace Quorate.Server.Primitives.Counters;
 
 /// <summary>The list of counters.</summary>
 internal sealed class CountersTable : ITable<Counter>

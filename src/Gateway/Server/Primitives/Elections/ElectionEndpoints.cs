@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 internal static class ElectionEndpoints
 {

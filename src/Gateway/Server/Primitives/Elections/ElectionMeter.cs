@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 /// <summary>Whether each client election has a leader.</summary>
 internal sealed class ElectionMeter(ClusterClient cluster, TimeProvider time) : IObjectInstruments

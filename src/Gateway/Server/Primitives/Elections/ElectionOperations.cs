@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 /// <summary>What transactions and batches do in elections.</summary>
 internal sealed class ElectionOperations : IOperations

@@ -1,6 +1,6 @@
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 /// <summary>The problems of elections.</summary>
 internal static class ElectionProblems

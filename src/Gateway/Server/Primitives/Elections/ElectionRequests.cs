@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Elections;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 /// <summary>Checks the bodies of election requests and turns them into commands.</summary>
 /// <remarks>Each throws <see cref="InvalidArgumentException"/> for the first member that is not valid.</remarks>

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 /// <summary>Elections with their leaders and who waits.</summary>
 internal sealed class ElectionTopic(ClusterClient cluster) : KeyedTopic<ElectionState, ElectionView>(Topics.Elections, cluster)

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Elections;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 /// <summary>Elections in the words of the contract.</summary>
 internal static class ElectionViews

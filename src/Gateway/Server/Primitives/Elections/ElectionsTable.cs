@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Elections;
 
-namespace Quorate.Gateway.Elections;
+namespace Quorate.Server.Primitives.Elections;
 
 /// <summary>The list of elections.</summary>
 internal sealed class ElectionsTable : ITable<ElectionState>

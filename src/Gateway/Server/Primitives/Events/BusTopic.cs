@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Gateway.Live;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>
 /// Events whose topic matches a pattern, one by one and in order. Its versions are the numbers of the cluster's events, so a

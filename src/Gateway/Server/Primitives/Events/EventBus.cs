@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Events;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>An event of local scope.</summary>
 /// <param name="Number">Counted by this gateway, from 1.</param>

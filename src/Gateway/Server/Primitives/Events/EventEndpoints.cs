@@ -3,12 +3,13 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 internal static class EventEndpoints
 {

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Events;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 internal static class EventFeature
 {

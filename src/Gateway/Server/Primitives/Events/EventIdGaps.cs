@@ -1,6 +1,6 @@
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>
 /// Finds the events that the archive lacks, from the ids of those that it has, oldest first. The archive misses events

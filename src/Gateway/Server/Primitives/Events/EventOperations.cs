@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Events;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>What transactions and batches do with the event bus.</summary>
 internal sealed class EventOperations : IOperations

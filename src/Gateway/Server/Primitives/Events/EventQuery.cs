@@ -1,9 +1,9 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>Which kept events are asked for.</summary>
 /// <param name="After">Only events with a higher id. Null starts at the oldest retained event.</param>

@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Events;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>Reads one page of past events. It never passes over lost events without saying so.</summary>
 internal sealed class EventReplay(EventQuery query, PageQuery page, Rights rights)

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Events;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>Checks topics, patterns and bodies of the event bus.</summary>
 /// <remarks>Each throws <see cref="InvalidArgumentException"/> for the first member that is not valid.</remarks>

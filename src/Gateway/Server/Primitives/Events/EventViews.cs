@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Events;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>The event bus in the words of the contract.</summary>
 internal static class EventViews

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Events;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Events;
+namespace Quorate.Server.Primitives.Events;
 
 /// <summary>A rule acts with the rights of its author: he manages every topic that it can match, and may publish where it forwards to.</summary>
 internal static class RoutingRights

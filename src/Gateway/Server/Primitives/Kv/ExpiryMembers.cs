@@ -1,6 +1,6 @@
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>The members of a put that decide when a key or a cached value expires. A value that is read, edited and written back keeps its expiry.</summary>
 /// <param name="Path">Precedes the member names in errors: empty, or a place with its dot, such as <c>then[3].</c></param>

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Options;
 using Quorate.Core.Sequencing;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 internal static class KeyPreflight
 {

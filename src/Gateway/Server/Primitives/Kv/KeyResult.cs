@@ -2,7 +2,7 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Kv;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>Answers a <see cref="KeyView"/>, with the value copied as the bytes that are stored, and the revision as <c>ETag</c>.</summary>
 internal sealed class KeyResult(KvItem item, LeaseCalendar calendar, LeaseTime now) : IResult, IEndpointMetadataProvider

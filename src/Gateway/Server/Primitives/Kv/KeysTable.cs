@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Kv;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>The list of keys.</summary>
 internal sealed class KeysTable : ITable<KvHandle>

@@ -1,7 +1,8 @@
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 internal static class KvEndpoints
 {

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 internal static class KvFeature
 {

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>What transactions and batches do with keys.</summary>
 internal sealed class KvOperations(ClusterClient cluster) : IOperations

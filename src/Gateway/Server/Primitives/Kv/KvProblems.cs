@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>The problems of keys.</summary>
 internal static class KvProblems

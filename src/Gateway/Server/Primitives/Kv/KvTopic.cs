@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>Keys with what they hold in the end; <see cref="KvWatchTopic"/> has every change.</summary>
 internal sealed class KvTopic(ClusterClient cluster) : KeyedTopic<KvItem, KeyView>(Topics.Kv, cluster)

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Kv;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>Revisions of keys in the words of the contract.</summary>
 internal static class KvViews

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Live;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>
 /// Every single change of the keys with a prefix (<see cref="KvWatch"/>), where <see cref="KvTopic"/> tells only what keys hold in the

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>Watches of keys with a prefix, served from the changes that are remembered for all of them.</summary>
 internal sealed class KvWatches(ClusterClient cluster) : ITopicFamily, IStateFollower

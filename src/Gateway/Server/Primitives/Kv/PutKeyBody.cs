@@ -3,7 +3,7 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Kv;
 
-namespace Quorate.Gateway.Kv;
+namespace Quorate.Server.Primitives.Kv;
 
 /// <summary>
 /// A <see cref="PutKeyRequest"/> read straight from the request's pipe: the value is cut out as the bytes that the client sent and never

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 internal static class LedgerAccountEndpoints
 {

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Ledger;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>The search and sort columns of the list of ledger accounts.</summary>
 internal sealed class LedgerAccountsTable : ITable<LedgerAccount>

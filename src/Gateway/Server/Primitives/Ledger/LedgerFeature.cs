@@ -1,7 +1,7 @@
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 internal static class LedgerFeature
 {

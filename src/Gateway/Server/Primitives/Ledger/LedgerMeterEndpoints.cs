@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>Meters. Changing one needs <c>manage</c> on the whole ledger: a tenant that manages its own prefix could otherwise remove or override it.</summary>
 internal static class LedgerMeterEndpoints

@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>Transfers and conditions on accounts in transactions and batches.</summary>
 internal sealed class LedgerOperations : IOperations

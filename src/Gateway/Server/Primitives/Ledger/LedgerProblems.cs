@@ -2,7 +2,7 @@ using Quorate.Core.StateMachine.Ledger;
 using static System.FormattableString;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>The errors of the ledger. None reveals an amount of an account that the caller may be unable to read.</summary>
 internal static class LedgerProblems

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>Validates and authorizes transfers, for every route that accepts one.</summary>
 internal static class LedgerRequests

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>Transfers. An id does not indicate its accounts, so each handler checks the caller's permission for the debited account.</summary>
 internal static class LedgerTransferEndpoints

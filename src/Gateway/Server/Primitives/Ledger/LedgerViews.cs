@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Ledger;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>Converts the ledger's state and results to responses.</summary>
 internal static class LedgerViews

@@ -1,9 +1,9 @@
 using System.Reflection;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Ledger;
+namespace Quorate.Server.Primitives.Ledger;
 
 /// <summary>The time buckets in which spending is requested.</summary>
 /// <param name="Minutes">The length of a bucket.</param>

@@ -1,11 +1,11 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Limits;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Limits;
+namespace Quorate.Server.Primitives.Limits;
 
 /// <summary>Rate limits: their routes, and what the results of their commands are to callers.</summary>
 internal static class LimitEndpoints

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Limits;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Limits;
+namespace Quorate.Server.Primitives.Limits;
 
 /// <summary>What a caller who asked for permits is answered.</summary>
 /// <param name="RetryAfterMs">About when there will be permits; 0: there are.</param>

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Limits;
 
-namespace Quorate.Gateway.Limits;
+namespace Quorate.Server.Primitives.Limits;
 
 /// <summary>
 /// Callers of one limit and key at this gateway. They are served from the block of permits that it holds; when that does not do, they wait in order while one request

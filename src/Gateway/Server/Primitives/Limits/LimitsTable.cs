@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Limits;
+namespace Quorate.Server.Primitives.Limits;
 
 /// <summary>The list of rate limits.</summary>
 internal sealed class LimitsTable : ITable<LimitView>

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 internal static class LockEndpoints
 {

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 /// <summary>
 /// The per-lock metrics. Lock names are often unique, and each name adds series. So <c>/metrics</c> has only the pinned locks, and the archive also has a

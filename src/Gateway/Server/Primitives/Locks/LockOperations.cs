@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 /// <summary>What transactions and batches do with locks.</summary>
 internal sealed class LockOperations : IOperations

@@ -1,6 +1,6 @@
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 /// <summary>The problems of locks and fencing tokens.</summary>
 internal static class LockProblems

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Locks;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 /// <summary>Checks the bodies of lock requests and turns them into commands.</summary>
 /// <remarks>Each throws <see cref="InvalidArgumentException"/> for the first member that is not valid.</remarks>

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 /// <summary>The locks that somebody holds or waits for.</summary>
 internal sealed class LockTopic(ClusterClient cluster) : KeyedTopic<LockState, LockView>(Topics.Locks, cluster)

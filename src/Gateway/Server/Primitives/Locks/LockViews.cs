@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 /// <summary>What is known around locks, in the words of the contract: who waits for whom, and what happened.</summary>
 internal static class LockViews

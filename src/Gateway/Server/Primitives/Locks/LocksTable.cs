@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Locks;
 
-namespace Quorate.Gateway.Locks;
+namespace Quorate.Server.Primitives.Locks;
 
 /// <summary>The list of locks. A time is that of whoever has held or waited longest.</summary>
 internal sealed class LocksTable : ITable<LockState>

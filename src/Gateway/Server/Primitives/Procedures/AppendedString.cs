@@ -1,6 +1,6 @@
 using Jint.Native;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The immutable result of <c>+=</c>: a prefix of a buffer that only grows, so a loop of appends takes linear time and memory.</summary>
 /// <remarks>Jint's own <c>+=</c> changes the string in place, and with it every property, element or operand that holds the same string.</remarks>

@@ -6,7 +6,7 @@ using Jint.Runtime;
 using Jint.Runtime.Interop;
 using BuiltIn = System.Func<Jint.Native.JsValue, Jint.Native.JsValue[], Jint.Native.JsValue>;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The rules for JSON, within a script and where values leave it.</summary>
 internal sealed partial class BuiltInGuards

@@ -5,7 +5,7 @@ using Jint.Runtime;
 using Jint.Runtime.Interop;
 using BuiltIn = System.Func<Jint.Native.JsValue, Jint.Native.JsValue[], Jint.Native.JsValue>;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The operators and built-ins that convert numbers to text. See <see cref="InexactNumbers.Spelled"/>.</summary>
 internal sealed partial class BuiltInGuards

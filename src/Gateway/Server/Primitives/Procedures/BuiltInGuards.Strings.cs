@@ -7,7 +7,7 @@ using Jint.Runtime;
 using Jint.Runtime.Interop;
 using BuiltIn = System.Func<Jint.Native.JsValue, Jint.Native.JsValue[], Jint.Native.JsValue>;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The rules for built-ins that build or search strings.</summary>
 internal sealed partial class BuiltInGuards

@@ -9,7 +9,7 @@ using Jint.Runtime.Descriptors;
 using Jint.Runtime.Interop;
 using BuiltIn = System.Func<Jint.Native.JsValue, Jint.Native.JsValue[], Jint.Native.JsValue>;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>
 /// Keeps built-ins within the budget. Every built-in checks the budget before and after it runs. One whose cost can far exceed the size of its

@@ -3,7 +3,7 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>A <see cref="CallProcedureRequest"/> read straight from the request's pipe. A call without arguments needs no body.</summary>
 /// <param name="Arguments">JSON.</param>

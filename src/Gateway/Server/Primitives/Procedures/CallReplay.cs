@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>Runs another member's call again, and compares the outcome with the commit that the member proposed.</summary>
 /// <remarks>

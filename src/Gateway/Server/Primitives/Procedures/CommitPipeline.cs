@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Procedures;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>Orders commits so that a hot key is fast and no call starves. Correctness never depends on it: the log checks every read.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>A token bucket for the CPU time that one member's calls may use in another member.</summary>
 internal sealed class CpuBudget

@@ -6,7 +6,7 @@ using Jint.Runtime;
 using Jint.Runtime.Descriptors;
 using Jint.Runtime.Interop;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The numbers in the JSON of one run whose digits a 64-bit float would change.</summary>
 /// <remarks>

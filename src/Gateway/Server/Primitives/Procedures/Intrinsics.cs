@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The script that turns a new Jint engine into one that calls can share.</summary>
 internal static class Intrinsics

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>One call of a procedure, from its first run to its result.</summary>
 /// <remarks>

@@ -1,12 +1,13 @@
 using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Procedures;
-using Quorate.Gateway.Ledger;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Queues;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Ledger;
+using Quorate.Server.Primitives.Queues;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The routes of stored procedures.</summary>
 internal static class ProcedureEndpoints

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Quorate.Core.StateMachine.Procedures;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The permissions that a procedure declares.</summary>
 internal static class ProcedureGrants

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>Counts the calls of each procedure through this gateway.</summary>
 internal sealed class ProcedureMeter(ClusterClient cluster, TimeProvider time) : IInstruments

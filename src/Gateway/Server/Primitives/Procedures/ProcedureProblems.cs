@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Procedures;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 internal static class ProcedureProblems
 {

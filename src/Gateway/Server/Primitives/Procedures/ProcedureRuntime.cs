@@ -1,9 +1,10 @@
 using Microsoft.Extensions.Options;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Procedures;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>What the calls of one region share. The first request that runs a script creates it, and Jint is not loaded before.</summary>
 internal sealed class ProcedureRuntime(ClusterClient cluster, IOptions<GatewayOptions> options, ICommitStrategy commits) : IDisposable

@@ -6,10 +6,10 @@ using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Queues;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Queues;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>A key or a counter: what procedures read, and therefore what they can conflict on.</summary>
 internal readonly record struct ObjectName(bool IsCounter, string Name)

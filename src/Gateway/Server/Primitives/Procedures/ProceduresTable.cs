@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Procedures;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The search and sort columns of the list of procedures.</summary>
 internal sealed class ProceduresTable : ITable<Procedure>

@@ -8,7 +8,7 @@ using Jint.Runtime.Descriptors;
 using Jint.Runtime.Interop;
 using Quorate.Core.StateMachine.Procedures;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>How a run ended.</summary>
 /// <param name="Result">JSON; empty if the run failed.</param>

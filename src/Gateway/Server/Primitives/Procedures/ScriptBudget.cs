@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Jint;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>Ends a run that exceeds its limits. Jint calls it before each statement, and the guards call it within statements.</summary>
 internal sealed class ScriptBudget(ScriptLimits limits) : Constraint

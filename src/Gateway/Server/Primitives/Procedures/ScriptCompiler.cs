@@ -4,7 +4,7 @@ using Acornima.Ast;
 using Jint;
 using SyntaxNode = Acornima.Ast.Node;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <param name="Factory">Evaluates to a function that runs the source's top level in a new scope and returns <c>run</c>.</param>
 /// <param name="RunLine">The line that declares <c>run</c>.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>
 /// A thread that runs scripts one at a time, so that scripts never occupy the thread pool or more than one core. Procedures take turns: a flood of calls

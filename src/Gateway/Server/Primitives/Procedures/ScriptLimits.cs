@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The resources of one run of a procedure.</summary>
 /// <param name="Bytes">Allocated bytes, including garbage.</param>

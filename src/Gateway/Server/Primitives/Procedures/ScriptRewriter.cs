@@ -3,7 +3,7 @@ using Acornima;
 using Acornima.Ast;
 using SyntaxNode = Acornima.Ast.Node;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>Turns a valid source into the text that Jint runs. Every line keeps its number.</summary>
 /// <remarks>

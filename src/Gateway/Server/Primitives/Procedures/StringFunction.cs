@@ -2,7 +2,7 @@ using Jint;
 using Jint.Native;
 using Jint.Native.Object;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The global <c>String</c>, which converts with <see cref="BuiltInGuards.TextOf"/>. <see cref="Intrinsics.Harden"/> adds its members.</summary>
 internal sealed class StringFunction(Engine engine, BuiltInGuards guards) : Constructor(engine, "String")

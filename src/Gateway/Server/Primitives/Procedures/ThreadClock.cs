@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The CPU time of the calling thread, so that a busy machine does not make scripts exceed their time limit. Elapsed time except on Linux.</summary>
 internal static class ThreadClock

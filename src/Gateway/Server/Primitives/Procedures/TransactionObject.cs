@@ -6,11 +6,11 @@ using Jint.Runtime;
 using Jint.Runtime.Descriptors;
 using Jint.Runtime.Interop;
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Gateway.Kv;
-using Quorate.Gateway.Ledger;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Kv;
+using Quorate.Server.Primitives.Ledger;
 
-namespace Quorate.Gateway.Procedures;
+namespace Quorate.Server.Primitives.Procedures;
 
 /// <summary>The <c>tx</c> argument of procedures. It connects a script with the <see cref="ProcedureTransaction"/> of its run.</summary>
 internal sealed class TransactionObject

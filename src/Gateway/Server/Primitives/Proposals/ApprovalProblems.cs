@@ -1,6 +1,6 @@
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Proposals;
+namespace Quorate.Server.Primitives.Proposals;
 
 /// <summary>Errors that change proposals share with requests that await approval.</summary>
 internal static class ApprovalProblems

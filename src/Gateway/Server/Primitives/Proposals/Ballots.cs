@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Proposals;
+namespace Quorate.Server.Primitives.Proposals;
 
 /// <summary>Who votes and for how long, in proposals and in the approvals of workflows.</summary>
 internal static class Ballots

@@ -2,10 +2,10 @@ using System.Buffers;
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Proposals;
+namespace Quorate.Server.Primitives.Proposals;
 
 /// <summary>What the voters of a proposal are shown.</summary>
 /// <param name="IsFromElsewhere">Another region vouched for who proposed it: an account here of his name has nothing to do with him.</param>

@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Transactions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Proposals;
+namespace Quorate.Server.Primitives.Proposals;
 
 /// <summary>Changes that named voters decide about.</summary>
 internal static class ProposalEndpoints

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Proposals;
+namespace Quorate.Server.Primitives.Proposals;
 
 /// <summary>Change proposals and requests that require approval. It carries only ids, because who may see an item depends on its voters.</summary>
 internal sealed class ProposalTopic(ClusterClient cluster) : KeyedTopic<Approval, long>(Topics.Proposals, cluster)

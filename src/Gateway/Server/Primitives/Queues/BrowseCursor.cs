@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Where a page of messages ended, as a <see cref="Cursor"/>: rank and number.</summary>
 internal static class BrowseCursor

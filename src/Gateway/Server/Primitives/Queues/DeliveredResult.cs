@@ -2,7 +2,7 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Answers a <see cref="DequeueResponse"/>, with bodies copied as the bytes that are stored.</summary>
 internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, LeaseCalendar calendar) : IResult, IEndpointMetadataProvider

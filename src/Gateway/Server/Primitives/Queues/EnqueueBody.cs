@@ -3,7 +3,7 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>An <see cref="EnqueueRequest"/> read straight from the request's pipe: bodies stay the bytes that the client sent.</summary>
 internal sealed record EnqueueBody(IReadOnlyList<NewMessage> Messages) : IBindableFromHttpContext<EnqueueBody>, IEndpointParameterMetadataProvider

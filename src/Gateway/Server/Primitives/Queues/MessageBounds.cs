@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>The text of a <see cref="MessageBound"/>, which is the member <c>asOf</c>.</summary>
 internal static class MessageBounds

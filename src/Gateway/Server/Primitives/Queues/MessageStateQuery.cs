@@ -1,9 +1,9 @@
 using System.Reflection;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Which messages of a queue are looked at.</summary>
 internal sealed record MessageStateQuery(MessageState Value) : IBindable<MessageStateQuery>

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Purges and moves the messages of one state. A dry run selects them with the state machine's code.</summary>
 internal static class QueueBulkEndpoints

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>
 /// Queues as a whole. Messages are in <see cref="QueueMessageEndpoints"/> and <see cref="QueueBulkEndpoints"/>.

@@ -1,9 +1,9 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 internal static class QueueFeature
 {

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Messages: in, out, and looked at.</summary>
 internal static class QueueMessageEndpoints

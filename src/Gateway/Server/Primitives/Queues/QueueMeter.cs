@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>The per-queue metrics. Tracked are the first <see cref="FirstByName"/> queues by name, the largest queues and the pinned queues.</summary>
 internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, TimeProvider time) : IObjectInstruments

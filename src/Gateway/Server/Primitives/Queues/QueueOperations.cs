@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>What transactions and batches do with queues.</summary>
 internal sealed class QueueOperations : IOperations

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Queues;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>The problems of queues.</summary>
 internal static class QueueProblems

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Checks the bodies of queue requests and turns them into commands.</summary>
 /// <remarks>Each throws <see cref="InvalidArgumentException"/> for the first member that is not valid.</remarks>

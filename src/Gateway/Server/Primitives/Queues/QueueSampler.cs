@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Looks at every queue once a second: what rates, depths and the last five minutes come from.</summary>
 public sealed class QueueSampler(ClusterClient cluster, TimeProvider time) : BackgroundService

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Queues with their depths and rates; a snapshot has their recent depths as well.</summary>
 internal sealed class QueueTopic(ClusterClient cluster, QueueSampler sampler, TrendSet trends)

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>A queue at one moment.</summary>
 internal sealed record QueueLook(string Name, HlcTimestamp CreatedAt, long[] ReadyByPriority, long Delayed, long InFlight, long Dead, QueueCounters Counters)

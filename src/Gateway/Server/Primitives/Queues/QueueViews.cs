@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Queues in the words of the contract.</summary>
 internal static class QueueViews

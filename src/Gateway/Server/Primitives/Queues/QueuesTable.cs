@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Queues;
+namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>The list of queues.</summary>
 internal sealed class QueuesTable : ITable<QueueView>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Quorate.Gateway.Sessions;
+namespace Quorate.Server.Primitives.Sessions;
 
 /// <summary>How much callers write through this gateway, under the names that they give themselves, or with their sessions.</summary>
 internal sealed class CallerRates(ClusterClient cluster, TimeProvider time) : IHostedService

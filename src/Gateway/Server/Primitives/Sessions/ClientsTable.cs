@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Sessions;
+namespace Quorate.Server.Primitives.Sessions;
 
 /// <summary>Who uses the cluster, and how much.</summary>
 internal sealed class ClientsTable : ITable<ClientView>

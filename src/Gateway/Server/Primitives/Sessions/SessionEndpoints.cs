@@ -2,10 +2,10 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Net.Http.Headers;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Sessions;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Sessions;
+namespace Quorate.Server.Primitives.Sessions;
 
 internal static class SessionEndpoints
 {

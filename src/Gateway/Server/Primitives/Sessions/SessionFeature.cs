@@ -1,6 +1,6 @@
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Sessions;
+namespace Quorate.Server.Primitives.Sessions;
 
 internal static class SessionFeature
 {
@@ -14,7 +14,7 @@ internal static class SessionFeature
     private static Notice? Tell(StateEvent item) => item is not StateEvent.SessionEnded { Expired: true } session ? null : new(
         "system.session.expired",
         Notice.Info,
-        Api.Binding.SessionIds.Text(session.Session)!,
+        Platform.Api.Binding.SessionIds.Text(session.Session)!,
         CodedMessage.Of("session.expired", ("session", session.Name is null ? $"{session.Session}" : $"{session.Session} ({session.Name})")),
         session.Name);
 }

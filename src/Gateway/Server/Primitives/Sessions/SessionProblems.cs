@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Sessions;
+namespace Quorate.Server.Primitives.Sessions;
 
 /// <summary>The problems of sessions, and of writes that are to happen once.</summary>
 internal static class SessionProblems

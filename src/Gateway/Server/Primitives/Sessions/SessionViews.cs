@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Sessions;
 
-namespace Quorate.Gateway.Sessions;
+namespace Quorate.Server.Primitives.Sessions;
 
 /// <summary>Sessions in the words of the contract, and what became of their numbered writes.</summary>
 internal static class SessionViews

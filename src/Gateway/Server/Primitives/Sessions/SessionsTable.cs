@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Sessions;
 
-namespace Quorate.Gateway.Sessions;
+namespace Quorate.Server.Primitives.Sessions;
 
 /// <summary>The list of sessions, oldest first.</summary>
 internal sealed class SessionsTable : ITable<Session>

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Kv;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Kv;
 
-namespace Quorate.Gateway.State;
+namespace Quorate.Server.Primitives.State;
 
 /// <summary>
 /// Shared state by topic. It lies among the keys, under <see cref="Prefix"/>: so it can be watched, has a history, and takes part in

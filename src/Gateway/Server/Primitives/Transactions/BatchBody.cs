@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>A <see cref="BatchRequest"/> read straight from the request's pipe.</summary>
 internal sealed record BatchBody(IReadOnlyList<Operation> Operations) : IBindableFromHttpContext<BatchBody>, IEndpointParameterMetadataProvider

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>Answers a <see cref="BatchResponse"/>, with values copied as the bytes that are stored.</summary>
 internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOnlyList<CommandResult> results, LeaseCalendar calendar) : IResult, IEndpointMetadataProvider

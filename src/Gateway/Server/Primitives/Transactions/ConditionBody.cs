@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>A condition of a transaction as it was sent, for the feature that it is about.</summary>
 /// <param name="At">Where it stands in the body: <c>compare[3]</c>.</param>

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Transactions;
 
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>What a feature can do in transactions and batches.</summary>
 internal interface IOperations

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>
 /// An operation of a transaction or a batch as it stands in the request's pipe. Its members are found here and read by the feature that it belongs to,

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>The returned objects that a caller can send as an operation or a condition.</summary>
 internal static class OperationInput

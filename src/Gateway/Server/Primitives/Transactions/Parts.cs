@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>What the members of operations and conditions name.</summary>
 internal static class Parts

@@ -3,9 +3,9 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 /// <summary>A <see cref="TransactionRequest"/> read straight from the request's pipe.</summary>
 internal sealed record TransactionBody(IReadOnlyList<Condition> Compare, IReadOnlyList<Operation> Then, IReadOnlyList<Operation> Else)

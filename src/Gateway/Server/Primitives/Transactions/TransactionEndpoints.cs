@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 internal static class TransactionEndpoints
 {

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Transactions;
+namespace Quorate.Server.Primitives.Transactions;
 
 internal static class TransactionFeature
 {

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>The failed runs of one workflow that still need attention.</summary>
 internal sealed record FailedRuns(string Workflow, int Count)

@@ -1,7 +1,7 @@
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Workflows;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>
 /// A run may be started, and a signal given, again with the same JSON value. The state machine compares bytes, so the gateway sends the stored

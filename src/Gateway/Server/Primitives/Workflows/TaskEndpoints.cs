@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>What workers call.</summary>
 internal static class TaskEndpoints

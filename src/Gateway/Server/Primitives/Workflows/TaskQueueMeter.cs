@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>One series of each instrument for every task queue.</summary>
 internal sealed class TaskQueueMeter(ClusterClient cluster, TaskQueueMonitor queues, TimeProvider time) : IInstruments

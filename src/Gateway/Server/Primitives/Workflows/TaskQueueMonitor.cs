@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>
 /// Describes task queues for the API, the metrics and the health rules. The replicated state has only the workers that hold or await a task. A worker that

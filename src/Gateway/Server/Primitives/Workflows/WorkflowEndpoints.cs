@@ -1,12 +1,12 @@
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Proposals;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Proposals;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>Workflows and their runs.</summary>
 internal static class WorkflowEndpoints

@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Proposals;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Primitives.Proposals;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 internal static class WorkflowFeature
 {

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Proposals;
+using Quorate.Server.Primitives.Proposals;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>Definitions as the state machine takes them. What is not valid is an <see cref="InvalidArgumentException"/>.</summary>
 internal static class WorkflowRequests

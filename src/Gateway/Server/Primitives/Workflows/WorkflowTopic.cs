@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>Definitions and runs. The keys of both begin with the workflow's name, so a prefix grant selects both.</summary>
 internal sealed class WorkflowTopic(ClusterClient cluster) : KeyedTopic<object, object>(Topics.Workflows, cluster)

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Workflows;
 
-namespace Quorate.Gateway.Workflows;
+namespace Quorate.Server.Primitives.Workflows;
 
 /// <summary>Workflows in the words of the contract.</summary>
 internal static class WorkflowViews

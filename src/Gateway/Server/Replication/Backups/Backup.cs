@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Core.Raft;
-using Quorate.Gateway.Blobs;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Blobs;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.Blobs;
 
-namespace Quorate.Gateway.Backups;
+namespace Quorate.Server.Replication.Backups;
 
 /// <summary>
 /// A backup is a consistent, checksummed snapshot, followed in one archive by the chunks of all blobs

@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Blobs;
 using Quorate.Node.Blobs;
+using Quorate.Server.Replication.Blobs;
 
-namespace Quorate.Gateway.Backups;
+namespace Quorate.Server.Replication.Backups;
 
 /// <summary>The chunks of one backup. The backup fails unless it has all the content of every blob.</summary>
 /// <param name="state">Read only while the instance is created.</param>

@@ -1,8 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Blobs;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Blobs;
 
-namespace Quorate.Gateway.Backups;
+namespace Quorate.Server.Replication.Backups;
 
 internal static class BackupFeature
 {

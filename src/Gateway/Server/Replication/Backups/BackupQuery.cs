@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Backups;
+namespace Quorate.Server.Replication.Backups;
 
 /// <param name="Blobs">Whether the backup has the content of blobs.</param>
 /// <param name="Record">Whether the completed download counts as the cluster's latest backup.</param>

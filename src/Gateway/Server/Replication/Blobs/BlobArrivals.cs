@@ -1,8 +1,8 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Regions;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>Has the content of blobs fetched that other regions wrote, for every region served here.</summary>
 internal sealed class BlobArrivals : BackgroundService

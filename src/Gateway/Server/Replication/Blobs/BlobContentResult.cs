@@ -2,9 +2,9 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.Net.Http.Headers;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>Answers the content of a blob, or a range of it; each chunk is checked before a byte of it is sent.</summary>
 internal sealed class BlobContentResult(BlobManifest blob, BlobSource source) : IResult, IEndpointMetadataProvider

@@ -6,11 +6,11 @@ using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Api.Guards;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.Guards;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 internal static class BlobEndpoints
 {

@@ -1,10 +1,10 @@
 using Quorate.Core.StateMachine.Blobs;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Metrics;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 internal static class BlobFeature
 {

@@ -4,7 +4,7 @@ using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Node.Blobs;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// Fetches the content of one blob of another region, from where it got to:

@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Blobs;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// Fetches, for one region, the content of blobs that other regions wrote. What has to be done is in the replicated state, and how far it got too: it

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The instruments of blobs.</summary>
 internal sealed class BlobMeter(ClusterClient cluster, RegionBlobs own, BlobMonitor monitor, BlobTransfers transfers) : IInstruments

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
 using Quorate.Node.Blobs;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>Puts together how blobs do, and tells the live feed when it changed.</summary>
 internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, BlobTransfers transfers, RegionServices services, TimeProvider time)

@@ -3,7 +3,7 @@ using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Documents.Versions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The problems of blobs.</summary>
 internal static class BlobProblems

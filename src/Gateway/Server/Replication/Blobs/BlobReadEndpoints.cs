@@ -2,10 +2,10 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Documents;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Replication.Documents;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The reads of blobs, which a read replica serves too.</summary>
 internal static class BlobReadEndpoints

@@ -1,10 +1,10 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Replication;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.ReadReplicas;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>What a PUT of a blob came to; exactly one is set.</summary>
 internal readonly record struct UploadOutcome(PutBlobResponse? Committed, BlobUploadView? Continued, Refusal? Refusal);

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Replication;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.ReadReplicas;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The blobs of one region: where its chunks are kept, and who takes uploads in.</summary>
 internal sealed record RegionBlobs(Region Region, ChunkReplicas Replicas, BlobReceiver Receiver)

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Node.Blobs;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>Where downloads read their chunks.</summary>
 internal abstract class BlobSource(string region, ChunkBuffers buffers, BlobTransfers transfers)

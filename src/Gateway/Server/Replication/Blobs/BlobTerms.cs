@@ -3,9 +3,9 @@ using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The checksums, conditions and fence of a request. An upload collects those of all its parts.</summary>
 internal sealed class BlobTerms

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>Transfers under way at this gateway, and what has gone through since it started.</summary>
 internal sealed class BlobTransfers(TimeProvider time)

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// Takes the body of one request in, chunk by chunk, while the chunks before are still being stored:

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>Blobs in the words of the contract.</summary>
 internal static class BlobViews

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The list of blobs.</summary>
 internal sealed class BlobsTable : ITable<BlobManifest>

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>A checksum that a caller sent.</summary>
 /// <param name="Hex">The expected hash, in lowercase.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// The memory of all transfers of this gateway. Each may always have one chunk in memory; more, to read on while the last one is being stored,

@@ -1,8 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>Chunks of blobs for those who keep copies: followers, and other regions.</summary>
 internal static class ChunkEndpoints

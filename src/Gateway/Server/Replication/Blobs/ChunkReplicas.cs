@@ -1,10 +1,10 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Blobs;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The nodes of a region's cluster as places for chunks: stores on a majority, reads from whoever has it whole.</summary>
 internal sealed class ChunkReplicas(Region region) : IDisposable

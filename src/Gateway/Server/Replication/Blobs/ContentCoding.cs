@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// How the content of a blob is encoded, <c>gzip</c> for instance. The cluster keeps one text for what the content is: the encoding stands in it as a

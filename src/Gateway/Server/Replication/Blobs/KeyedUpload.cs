@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>An upload with an <c>Idempotency-Key</c>. The key belongs to the command that commits the blob.</summary>
 internal static class KeyedUpload

@@ -1,9 +1,9 @@
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>The content of blobs in a region that is served here, for the other regions. A chunk is checked when it is read from a disk.</summary>
 internal sealed class LocalRegionChunks(RegionBlobs blobs, RegionsOptions options, RegionLinkGate gate, ChunkBuffers buffers) : IRegionChunks

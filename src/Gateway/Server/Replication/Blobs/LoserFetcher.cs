@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Node.Blobs;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// Copies the content of losing versions into a region, so that they survive the loss of the region that wrote them.

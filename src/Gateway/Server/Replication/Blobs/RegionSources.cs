@@ -4,7 +4,7 @@ using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Node.Blobs;
 using Quorate.Node.Replication.Regions;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// Where a region gets the content of blobs from: first where they were written, then from the coordinator's region, then from any other. So a

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>
 /// Decides whether a part belongs to the upload in progress. Otherwise the parts of two uploads could form one blob.

@@ -2,7 +2,7 @@ using Microsoft.Net.Http.Headers;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
-namespace Quorate.Gateway.Blobs;
+namespace Quorate.Server.Replication.Blobs;
 
 /// <summary>What a PUT of a blob brings: the whole content, or a part of it.</summary>
 /// <param name="Offset">Where the content begins in the blob.</param>

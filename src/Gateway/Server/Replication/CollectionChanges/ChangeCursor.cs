@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Quorate.Core.StateMachine.Documents.Changes;
 
-namespace Quorate.Gateway.CollectionChanges;
+namespace Quorate.Server.Replication.CollectionChanges;
 
 /// <summary>A caller's position in the changes of one collection of one cluster.</summary>
 /// <param name="Source">Identifies the cluster and the collection.</param>

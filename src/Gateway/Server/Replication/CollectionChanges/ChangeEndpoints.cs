@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Documents;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Documents;
 
-namespace Quorate.Gateway.CollectionChanges;
+namespace Quorate.Server.Replication.CollectionChanges;
 
 /// <summary>The changes of a collection since a position.</summary>
 internal static class ChangeEndpoints

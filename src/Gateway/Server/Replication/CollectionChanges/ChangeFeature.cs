@@ -1,6 +1,6 @@
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.CollectionChanges;
+namespace Quorate.Server.Replication.CollectionChanges;
 
 internal static class ChangeFeature
 {

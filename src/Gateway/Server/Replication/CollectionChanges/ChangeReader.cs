@@ -2,13 +2,13 @@ using System.Runtime.CompilerServices;
 using Quorate.Core.StateMachine.Documents.Changes;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Documents;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Regions;
 using Quorate.Node.Hosting;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Replication.Documents;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.CollectionChanges;
+namespace Quorate.Server.Replication.CollectionChanges;
 
 /// <summary>Reads and follows the changes of a collection, for REST, server-sent events and the hub.</summary>
 internal sealed class ChangeReader(ClusterClient cluster, CollectionWatchers watchers) : IDocumentChanges

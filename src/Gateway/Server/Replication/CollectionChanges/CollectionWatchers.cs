@@ -1,6 +1,6 @@
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.CollectionChanges;
+namespace Quorate.Server.Replication.CollectionChanges;
 
 /// <summary>Wakes the watchers of a collection when it changes, so that other writes cost them nothing.</summary>
 internal sealed class CollectionWatchers : IStateFollower

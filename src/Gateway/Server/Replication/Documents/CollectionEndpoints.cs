@@ -1,10 +1,10 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Replication;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 internal static class CollectionEndpoints
 {

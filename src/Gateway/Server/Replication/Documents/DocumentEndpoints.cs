@@ -3,11 +3,11 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Http;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Http;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 internal static class DocumentEndpoints
 {

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Documents;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 internal static class DocumentFeature
 {

@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Gateway.Transactions;
+using Quorate.Server.Primitives.Transactions;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>What transactions and batches do with documents.</summary>
 internal sealed class DocumentOperations : IOperations

@@ -3,7 +3,7 @@ using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Node.Replication;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>The problems of collections and documents.</summary>
 internal static class DocumentProblems

@@ -2,7 +2,7 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Node.Replication;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>Checks requests about collections and turns them into commands.</summary>
 internal static class DocumentRequests

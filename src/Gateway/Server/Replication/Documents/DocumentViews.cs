@@ -5,7 +5,7 @@ using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Node.Replication;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>Collections and documents in the words of the contract.</summary>
 internal static class DocumentViews

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Replication;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>One of a list of documents. Those of the system's own collections are an entry of the log of changes, or made already.</summary>
 internal readonly record struct ListedDocument(Document? Document = null, SyncEntry? Entry = null, DocumentView? View = null)

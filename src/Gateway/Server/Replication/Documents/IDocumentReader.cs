@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>Where documents and the manifests of blobs are read: the cluster, or what a follower has of it.</summary>
 internal interface IDocumentReader

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Kv;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Primitives.Kv;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>A <see cref="PutDocumentRequest"/> read straight from the request's pipe, as <see cref="PutKeyBody"/> reads its own.</summary>
 /// <param name="Value">UTF-8 JSON.</param>

@@ -3,9 +3,9 @@ using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>The revision that a writer has read: in the query, or as HTTP knows it (RFC 9110 §13.1).</summary>
 /// <param name="Expected">As in <see cref="DocumentPut.Expected"/>.</param>

@@ -3,7 +3,7 @@ using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Node.Replication;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>The log of changes in the words of the contract.</summary>
 internal static class SyncViews

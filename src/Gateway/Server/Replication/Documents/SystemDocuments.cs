@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Replication;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Server.Replication.Documents;
 
 /// <summary>The system's own collections, made from the state when somebody reads them.</summary>
 /// <param name="follower">Whose copy is read; null: the cluster itself.</param>

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>Followers inside the gateway's process, as real as anywhere else: each has its own copy on disk, and pulls over HTTP.</summary>
 public sealed class EmbeddedFollowers : BackgroundService

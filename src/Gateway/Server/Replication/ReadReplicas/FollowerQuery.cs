@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>Which follower asks.</summary>
 internal sealed record FollowerQuery(string Value) : IBindable<FollowerQuery>

@@ -1,10 +1,10 @@
 using System.Net.Http.Headers;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication;
 using Quorate.Node.Storage;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>Puts a follower together: its copy on disk, and what brings it changes and chunks over HTTP.</summary>
 internal static class Followers

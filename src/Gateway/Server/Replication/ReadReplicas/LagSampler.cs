@@ -1,6 +1,6 @@
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>Notes once a second how far the log and its followers are.</summary>
 public sealed class LagSampler(SyncMonitor sync, ChangeFeed feed, TimeProvider time) : BackgroundService

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Documents;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Replication.Documents;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>What followers ask: report a position, pull what comes after it, or get everything.</summary>
 internal static class PullEndpoints

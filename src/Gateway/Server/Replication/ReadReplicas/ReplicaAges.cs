@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Replication;
+using Quorate.Server.Platform;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>
 /// Measures the age of the oldest change that each read replica lacks. Retention can delete that change, so its time

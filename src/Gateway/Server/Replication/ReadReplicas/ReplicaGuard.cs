@@ -1,6 +1,6 @@
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>Admits a request to a separate read replica by the permissions that its token has at the source.</summary>
 internal sealed class ReplicaGuard(RequestDelegate next, ReplicaReaders readers)

@@ -1,9 +1,9 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Documents;
+using Quorate.Server.Replication.Documents;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>Everything that the collections hold, line by line, so that neither side needs memory for all of it.</summary>
 /// <param name="asking">Disposed of when the last line is sent.</param>

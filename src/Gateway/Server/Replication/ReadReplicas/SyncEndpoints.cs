@@ -1,10 +1,10 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>What operators ask about followers.</summary>
 internal static class SyncEndpoints

@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Regions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Replication.Regions;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>The instruments of replication. Names and labels are fixed.</summary>
 internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonitor monitor) : IInstruments

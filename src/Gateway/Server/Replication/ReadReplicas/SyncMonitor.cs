@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Hosting;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>What this gateway knows of followers beyond the replicated state: who asked when, and how to make them ask now.</summary>
 public sealed class SyncMonitor

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Replication;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>The problems of followers.</summary>
 internal static class SyncProblems

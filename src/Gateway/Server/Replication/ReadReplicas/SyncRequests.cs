@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Replication;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Server.Replication.ReadReplicas;
 
 /// <summary>Checks requests about the log of changes and turns them into commands.</summary>
 /// <remarks>Each throws <see cref="InvalidArgumentException"/> for the first member that is not valid.</remarks>

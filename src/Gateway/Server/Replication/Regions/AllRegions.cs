@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.Regions;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Answers a list with the items of all regions, each of which says where it is. All regions are asked at once; one that does not answer is named.</summary>
 internal sealed class AllRegions(RegionSet regions, RegionServices services, RegionsElsewhere elsewhere, RegionMonitor monitor)

@@ -2,7 +2,7 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Settles several conflicts in the same way, in one entry of the log; what was written since it was looked at is left alone.</summary>
 internal static class BulkResolution

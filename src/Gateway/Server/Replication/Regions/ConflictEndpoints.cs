@@ -3,12 +3,13 @@ using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Documents;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Replication.Documents;
 using Conflict = Quorate.Core.StateMachine.Regions.Conflict;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>The ledger of conflicts.</summary>
 internal static class ConflictEndpoints

@@ -2,10 +2,10 @@ using System.Reflection;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Api.OpenApi;
 using Quorate.Node.Replication;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Which conflicts of the ledger are looked at; null members stand for all.</summary>
 /// <param name="Writer">A region that wrote one of the versions.</param>

@@ -1,9 +1,9 @@
 using System.Text;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Documents;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Replication.Documents;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Checks requests about conflicts and turns them into commands.</summary>
 internal static class ConflictRequests

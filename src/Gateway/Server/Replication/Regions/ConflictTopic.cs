@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>The newest conflicts.</summary>
 internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict, ConflictView>(Topics.Conflicts, cluster)

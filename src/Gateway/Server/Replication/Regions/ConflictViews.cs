@@ -2,10 +2,10 @@ using System.Diagnostics;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Documents;
 using Quorate.Node.Replication;
+using Quorate.Server.Replication.Documents;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>The ledger of conflicts in the words of the contract.</summary>
 internal static class ConflictViews

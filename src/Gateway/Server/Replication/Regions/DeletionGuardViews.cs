@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Replication;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Deletion guards in the words of the contract.</summary>
 internal static class DeletionGuardViews

@@ -1,9 +1,9 @@
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>
 /// Resolves open conflicts whose versions have the same JSON value. The state machine compares documents by their bytes, because regions on different

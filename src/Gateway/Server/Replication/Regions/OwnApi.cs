@@ -2,11 +2,11 @@ using System.Net.Http.Headers;
 using System.Net.Mime;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Has this gateway answer what other regions pass on. Who asks there was let in by the gateway there.</summary>
 internal sealed class OwnApi(OwnAddress address, OwnToken token, TimeProvider time) : IRegionApi, IDisposable

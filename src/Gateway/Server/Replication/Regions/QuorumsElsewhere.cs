@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Asks the gateways of the regions that other processes serve how their clusters are.</summary>
 internal sealed class QuorumsElsewhere(RegionsOptions options, RegionsElsewhere elsewhere, TimeProvider time) : BackgroundService

@@ -1,13 +1,13 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Engines.Logs;
-using Quorate.Engines.Regions;
-using Quorate.Gateway.Hosting;
+using Quorate.Logs.Logs;
+using Quorate.Logs.Regions;
 using Quorate.Node.Replication.Regions;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>
 /// What exchanges changes between regions: an agent for each region served here, the coordinator's answers when its cluster is served here,

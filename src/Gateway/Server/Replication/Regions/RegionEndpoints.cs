@@ -2,11 +2,12 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Refusal = Quorate.Gateway.Api.Problems.Refusal;
+using Quorate.Server.Platform.Api.Retries;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Refusal = Quorate.Server.Platform.Api.Problems.Refusal;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Regions, what waits to be sent, and deletions that wait for an operator.</summary>
 internal static class RegionEndpoints

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>What a region's replicated state says of its exchange with the others, read in one moment.</summary>
 /// <param name="Clock">Its changes of each region, its own included, as far as it has taken them in or handed them over.</param>

@@ -10,11 +10,11 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication.Regions;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>How the coordinator's gateway listens for the other regions.</summary>
 /// <param name="Address">Port 0: one that is free.</param>

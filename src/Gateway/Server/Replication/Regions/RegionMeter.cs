@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Metrics;
 using Quorate.Node.Replication;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>The instruments of regions, nothing of which is measured while there is only one. Names and labels are fixed.</summary>
 internal sealed class RegionMeter(RegionMonitor regions) : IInstruments

@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Cluster.Nodes;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Puts together what the regions served here say of themselves and of the links between them.</summary>
 internal sealed class RegionMonitor

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Documents;
+using Quorate.Server.Replication.Documents;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>The problems of conflicts and guards, and of documents that are in one.</summary>
 internal static class RegionProblems

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Tells each cluster which region it is and which others there are, once it has a leader, and again when the configuration has changed.</summary>
 internal sealed class RegionSetup(RegionSet regions, ILogger<RegionSetup> logger) : BackgroundService

@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Live;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Live;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Tells operators when a region loses the coordinator or finds it again, a deletion guard begins or ceases to hold deletions, or a clock is not believed.</summary>
 internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, RegionMonitor monitor, ChangeFeed feed, TimeProvider time) : BackgroundService

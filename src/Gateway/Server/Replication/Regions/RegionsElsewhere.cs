@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Quorate.Core.Regions;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Replication.Regions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Passes requests on to the gateways of regions that other processes serve, over the links between regions.</summary>
 internal sealed class RegionsElsewhere(RegionsOptions options, Deadlines deadlines, TimeProvider time) : IDisposable
@@ -16,7 +16,7 @@ internal sealed class RegionsElsewhere(RegionsOptions options, Deadlines deadlin
     {
         HeaderNames.Host, HeaderNames.Connection, HeaderNames.KeepAlive, HeaderNames.TransferEncoding, HeaderNames.ContentLength, HeaderNames.AcceptEncoding, HeaderNames.Upgrade,
         HeaderNames.Date, HeaderNames.Server, HeaderNames.Cookie, HeaderNames.Authorization, HeaderNames.Origin, HeaderNames.Referer, "Sec-Fetch-Site", "Sec-Fetch-Dest", "Sec-Fetch-Mode", "Sec-Fetch-User", CallerElsewhere.Header,
-        Http.ReverseProxy.HostHeader, Http.ReverseProxy.PrefixHeader, Http.ReverseProxy.SchemeHeader,
+        Platform.Http.ReverseProxy.HostHeader, Platform.Http.ReverseProxy.PrefixHeader, Platform.Http.ReverseProxy.SchemeHeader,
     };
 
     /// <summary>A read is answered at once or not at all.</summary>

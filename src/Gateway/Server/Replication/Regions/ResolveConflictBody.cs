@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
-using Quorate.Gateway.Documents;
+using Quorate.Server.Replication.Documents;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>A <see cref="ResolveConflictRequest"/> in which a value of <c>null</c> is a value, as it is where documents are written.</summary>
 internal sealed record ResolveConflictBody(ResolveConflictRequest Request) : IBindableFromHttpContext<ResolveConflictBody>, IEndpointParameterMetadataProvider

@@ -2,9 +2,9 @@ using System.Reflection;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>Which changes of an outbox are looked at; null members stand for all.</summary>
 internal sealed record SyncQueueQuery(OutboxState? State, int? Priority) : IBindable<SyncQueueQuery>

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Regions;
+namespace Quorate.Server.Replication.Regions;
 
 /// <summary>An outbox in the words of the contract.</summary>
 internal static class SyncQueueViews

@@ -1,10 +1,10 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Definitions;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>Accounts, what their roles allow, and their tokens.</summary>
 internal static class AccessEndpoints

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Definitions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// In log format 11, the state machine keeps deleted roles in accounts, and superseded invitations. They

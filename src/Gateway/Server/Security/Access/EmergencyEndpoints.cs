@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Live;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Live;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>Breaking the glass: nobody is asked before, and everybody is told.</summary>
 internal static class EmergencyEndpoints

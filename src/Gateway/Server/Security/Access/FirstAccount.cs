@@ -1,12 +1,13 @@
 using System.Text;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Whoever may read the gateway's data directory may do everything: the file <c>admin-token</c> there has a token of the account <c>admin</c>, and <c>curlrc</c> has it for <c>curl -K</c>.

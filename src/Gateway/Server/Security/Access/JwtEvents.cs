@@ -1,10 +1,10 @@
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Diagnostics;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>Turns a JWT into a caller, or into a failure whose message is the cause for the log.</summary>
 internal sealed partial class JwtEvents(Uri issuer, ProviderKeys keys, ProviderClaims claims) : JwtBearerEvents

@@ -1,10 +1,10 @@
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Keeps who there is, and what each signs in with, in the file <c>access.json</c>: a gateway that starts in an outage hears nothing of the state, and would shut out those who are to end it.

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Catches up with the cluster's keys before a cookie with an unknown key is rejected. It also does so before each step

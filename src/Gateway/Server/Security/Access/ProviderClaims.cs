@@ -1,11 +1,12 @@
 using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OAuth.Claims;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Diagnostics;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>Reads the name, identity and roles of a caller from the verified claims of one provider.</summary>
 /// <param name="section"><see cref="ProviderConfiguration.Oidc"/> or <see cref="ProviderConfiguration.Jwt"/>.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Gives each caller the result of a fetch that begins after its call. Waiting callers share that fetch, and a pause

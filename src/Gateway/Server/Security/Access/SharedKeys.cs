@@ -3,10 +3,10 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Transport;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Has all gateways that share the cluster's secret know the same keys, so that a browser that signed in at one is signed in at each. A gateway goes by the files in its data directory, which needs

@@ -1,8 +1,8 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Definitions;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>The settings that the <c>PUT</c> of an account or a role keeps if it omits them.</summary>
 internal static class StoredAccess

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Keeps a gateway's own token valid for as long as the gateway runs. The token expires in lease time, which stops without a

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Audit;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>An account as ASP.NET Core Identity sees it.</summary>
 /// <param name="invitation">The id of the invitation that is spent with the first change; null: he has signed in.</param>

@@ -5,9 +5,9 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Identity;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Lets in people with an account here: by passkey or, where they have none at hand, by password. Whoever is invited, or signed in, chooses these himself. Browsers send forms: a page's script asks the

@@ -3,9 +3,10 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Identity;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Access;
+namespace Quorate.Server.Security.Access;
 
 /// <summary>
 /// Keeps for ASP.NET Core Identity what people sign in with: in the replicated state, read from this gateway's own copy. Wrong passwords are counted by each gateway for itself, and a lockout is told to

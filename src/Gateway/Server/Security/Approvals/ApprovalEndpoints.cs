@@ -1,9 +1,9 @@
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Proposals;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Proposals;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Approvals;
+namespace Quorate.Server.Security.Approvals;
 
 /// <summary>What waits for somebody else to agree.</summary>
 internal static class ApprovalEndpoints

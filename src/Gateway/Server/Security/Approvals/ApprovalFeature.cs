@@ -1,10 +1,11 @@
 using Microsoft.AspNetCore.Routing;
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Proposals;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Primitives.Proposals;
 
-namespace Quorate.Gateway.Approvals;
+namespace Quorate.Server.Security.Approvals;
 
 /// <summary>Which operations need more than one person.</summary>
 internal sealed class ApprovalRules(IConfiguration configuration, TimeProvider time)

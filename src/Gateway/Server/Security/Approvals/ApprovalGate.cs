@@ -6,9 +6,9 @@ using Microsoft.Net.Http.Headers;
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Approvals;
+namespace Quorate.Server.Security.Approvals;
 
 /// <summary>What an approval is for, as the replicated state keeps it.</summary>
 /// <param name="Account">The name of who asks, for people.</param>

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Approvals;
+namespace Quorate.Server.Security.Approvals;
 
 /// <summary>
 /// Records how requests for approval ended, so that their requesters learn it. The replicated state deletes a request

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>Identifies an entry at every gateway and in the archive, which all give it different ids.</summary>
 /// <param name="Id">Its id at the gateway that listed it.</param>

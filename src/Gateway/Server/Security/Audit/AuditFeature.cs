@@ -2,11 +2,11 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Net.Http.Headers;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>Who did what. Where nobody signs in nothing is recorded, for it could not be said who it was.</summary>
 internal static class AuditFeature

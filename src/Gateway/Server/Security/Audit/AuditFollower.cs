@@ -1,8 +1,8 @@
 using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>Something in the log of a cluster that belongs into the audit.</summary>
 /// <param name="Region">Null where there are no regions.</param>

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>
 /// Entries as the lines of JSON that go into a file together. An entry is an object. An ordinary write that is like an earlier one of the group, in caller, operation and result, is an array of what differs:

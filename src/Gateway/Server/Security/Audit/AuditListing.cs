@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Records;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>
 /// Lists the audit log for one request: first this gateway's files, then the older entries of the archive. A gateway with a new data directory, such as

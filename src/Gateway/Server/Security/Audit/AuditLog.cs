@@ -3,10 +3,10 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
-using Quorate.Gateway.Records;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>
 /// <see cref="AuditLines"/> in the files of a directory, the oldest files going when they are too many. Behind each group of entries that was written together stands a

@@ -17,9 +17,9 @@ using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Permissions;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>
 /// What a command is about although the path of its request does not say so: the parts of a transaction or a proposal, names in the body, ids that it gave out. By the paths that these things have, so

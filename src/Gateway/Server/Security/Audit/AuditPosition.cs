@@ -1,6 +1,6 @@
 using Quorate.Node.Storage;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>
 /// Stores how far the gateway has read the clusters' logs since the last checkpoint of the audit log, over entries that have no record. Otherwise a

@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>Which entries of the audit are asked for; null members stand for all.</summary>
 internal sealed record AuditQuery(

@@ -1,10 +1,11 @@
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Records;
 using Quorate.Node.Diagnostics;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Hosting.Settings;
+using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Records;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>
 /// Writes down what the clusters' logs say of who did what. What overrides others, cannot be undone, or changes who may do what has files of its own, so that no amount of ordinary writes

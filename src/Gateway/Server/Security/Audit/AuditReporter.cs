@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Permissions;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>
 /// Tells all gateways of what changed nothing in the replicated state and yet has to be remembered. Equal notes become one with a number; how many go into the log in a

@@ -5,7 +5,7 @@ using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Audit;
+namespace Quorate.Server.Security.Audit;
 
 /// <summary>The result of a command as the audit log records it: what happened, and not what was requested.</summary>
 internal static class AuditResults

@@ -1,7 +1,11 @@
 using System.Security.Cryptography;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Bull;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>Plans the actions on job queues. A preview runs the library's script on every selected job without its writes.</summary>
 internal sealed class JobActions(

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>A complete count for a bulk action.</summary>
 /// <param name="Title">The error of the selected group; otherwise null.</param>

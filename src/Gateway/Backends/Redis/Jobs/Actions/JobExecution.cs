@@ -1,6 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>
 /// Changes previewed jobs, one script at a time. After a lost connection or a failover it stops, and corrects its count from the

@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>Reads the jobs that a preview of <c>delete-jobs</c> has selected, with everything that it removes.</summary>
 internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreviews previews) : IJobExport

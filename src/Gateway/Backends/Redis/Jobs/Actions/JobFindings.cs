@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>What a preview has found out about its jobs. It counts all skips and effects, and names the first of them.</summary>
 /// <param name="maxNamed">The number of effects, and of skipped jobs for each reason, that are named.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>
 /// The Lua around a library's transitions. Redis does not roll a script back, so a library's function <c>change(job)</c> only

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>The running counts of one Redis, and the jobs of its recent bulk previews. Requests arrive one at a time.</summary>
 internal sealed class JobPreviews(JobWriter writer, SharedStamps shared, TimeProvider time)

@@ -1,6 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>One executed action on jobs, and its progress.</summary>
 internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, long total)

@@ -1,8 +1,11 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.BullMq;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <param name="Reason">Why the job is unchanged; empty if it is changed.</param>
 /// <param name="Note">Who is affected by the change, or what prevents it, by name; otherwise empty.</param>

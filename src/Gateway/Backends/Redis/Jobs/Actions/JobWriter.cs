@@ -1,8 +1,8 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>Sends the scripts of job actions to the primary that Sentinel names now, which the last poll may not know.</summary>
 internal sealed class JobWriter(ConnectionString address, Budget budget, RedisServers redis, RedisTopology topology) : IDisposable

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>Plans what BullMQ's <c>removeJobScheduler</c> does.</summary>
 internal sealed class SchedulerRemoval(JobQueue queue, string id, JobWriter writer)

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>Keeps the stamps of recent previews in the replicated state, under their digest, for the other gateways.</summary>
 /// <remarks>They are encrypted, because a stamp could confirm a guess of a hidden payload.</remarks>

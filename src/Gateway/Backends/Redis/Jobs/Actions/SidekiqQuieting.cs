@@ -1,7 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
 
 /// <summary>Plans what <c>Sidekiq::Process#quiet!</c> does. A process takes one signal with each heartbeat.</summary>
 internal sealed class SidekiqQuieting(JobQueue queue, string identity, JobWriter writer)

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>Rebuilds a large JSON job from its beginning and its end, with an empty payload in place of the omitted part.</summary>
 internal static partial class AbbreviatedEntry

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>The due times of the jobs in a part of a shared set, by queue.</summary>
 internal sealed class DueTally

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>
 /// Masks the parts of an error that differ between jobs with the same cause. All parts get the same mask, because a random id can

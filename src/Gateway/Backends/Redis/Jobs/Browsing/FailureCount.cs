@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>The next failed jobs of a count.</summary>
 /// <param name="Jobs">Each has the name of its queue's row, unless the count covers only one queue.</param>

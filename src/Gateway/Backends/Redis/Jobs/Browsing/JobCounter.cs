@@ -1,8 +1,10 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Server.Platform.Metrics;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>Produces the rows of one library's queues.</summary>
 internal sealed class JobCounter(JobStore store, IJobLibrary library)

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <param name="Next">The rank or cursor of the next page; null at the end.</param>
 internal sealed record EntryPage(List<JobEntry> Entries, string? Next);

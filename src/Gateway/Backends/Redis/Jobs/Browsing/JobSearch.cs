@@ -1,7 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>Lists the jobs of a queue, and finds jobs by id.</summary>
 internal static class JobSearch

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>The jobs that a worker or scheduler should have made ready by now.</summary>
 /// <param name="OldestAt">The earliest due time; null without jobs.</param>

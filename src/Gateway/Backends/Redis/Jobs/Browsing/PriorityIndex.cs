@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>A sorted set in which each job has the rank that it has among the ready jobs.</summary>
 /// <param name="Scale">The difference between the scores of two successive priorities.</param>

@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>
 /// The ready jobs at the ends of a queue's sets. Reading them takes much of a poll, and they do not change in an

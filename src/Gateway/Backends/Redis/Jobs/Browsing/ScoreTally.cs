@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>
 /// Counts a shared sorted set in slices of adjacent scores. ZCOUNT shows which slices have changed without transferring a job, so a poll

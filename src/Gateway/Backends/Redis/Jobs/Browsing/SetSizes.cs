@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>
 /// Counts the sets that belong to one queue alone. Most of them are empty, and an empty set has no key. One EXISTS

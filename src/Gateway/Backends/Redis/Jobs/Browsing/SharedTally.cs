@@ -1,6 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <param name="Queue">Null for a job that is in another state than its set.</param>
 internal readonly record struct TalliedJob(string? Queue, FailingJob? Failing)

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 /// <summary>Counts a shared list or hash in passes. A large one takes several polls, and is skipped while it is unchanged.</summary>
 internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set) : SharedTally(new(store, library), set)

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>Bull and BullMQ. The library's script defines <c>enqueueNew</c> and <c>isRepeated</c>.</summary>
 /// <param name="defaultName">Null if a job needs a name.</param>

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>
 /// What Bull and BullMQ have in common. The keys of a queue begin with <c>prefix:name:</c>, a job is a hash under its id, and a worker is a client whose

@@ -1,6 +1,7 @@
 using System.Text;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>What Bull and BullMQ both record.</summary>
 internal class BullInspector : IJobInspector

@@ -1,6 +1,8 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>Bull 3 and 4. A queue is found by its id counter. The sorted set <c>priority</c> repeats ids from <c>wait</c>, and is not counted.</summary>
 internal sealed class BullLibrary(JobStore store, string[] prefixes) : BullFamily(store, prefixes, ":id"), IJobLibrary

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>
 /// The schedules of Bull and BullMQ. The score of a schedule is the due time of its next job, whose id is <c>repeat:key:time</c>.

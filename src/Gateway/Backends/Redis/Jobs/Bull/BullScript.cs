@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>The transitions of Bull. A worker schedules the next run of a repeatable job when it takes the current one.</summary>
 internal static class BullScript

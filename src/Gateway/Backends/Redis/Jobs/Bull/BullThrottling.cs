@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>
 /// Finds the throttled queues. Bull's limiter moves the jobs that may not start yet to the delayed set, and lists them in

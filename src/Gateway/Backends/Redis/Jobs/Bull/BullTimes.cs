@@ -1,7 +1,7 @@
 using Quorate.Core.Clocks;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Bull;
 
 /// <summary>
 /// Derives the times that Bull and BullMQ do not record: when a job became ready, and when an attempt failed.

@@ -1,4 +1,7 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Bull;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.BullMq;
 
 /// <summary>BullMQ adds flows, in which a parent and its children refer to each other by the keys of their hashes.</summary>
 internal sealed class BullMqInspector : BullInspector

@@ -1,7 +1,10 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Bull;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.BullMq;
 
 /// <summary>BullMQ 5 and 6. A queue is found by its hash <c>meta</c>, whatever its prefix, because a queue's name contains no colon.</summary>
 internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFamily(store, prefixes, ":meta"), IJobLibrary

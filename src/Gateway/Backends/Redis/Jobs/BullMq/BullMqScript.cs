@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Bull;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.BullMq;
 
 /// <summary>
 /// The transitions of BullMQ. Workers block on the sorted set <c>marker</c>. Version 5 keeps the jobs of a paused queue in the list <c>paused</c>. Version 6

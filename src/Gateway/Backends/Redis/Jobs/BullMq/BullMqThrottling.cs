@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.BullMq;
 
 /// <summary>
 /// Finds the throttled queues. The key <c>limiter</c> counts the jobs that have started in the current period, and

@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.BullMq;
 
 /// <summary>
 /// Finds evidence of version 5 or later. Only the class <c>Queue</c> records the version, and early releases of version

@@ -1,6 +1,6 @@
 using System.IO.Enumeration;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>A member of a set <c>_kombu.binding.*</c>, which routes the messages of an exchange to a queue.</summary>
 /// <param name="Separator">

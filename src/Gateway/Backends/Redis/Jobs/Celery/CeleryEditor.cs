@@ -1,6 +1,7 @@
-using static Quorate.Gateway.Safeguards.ActionRequests;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using static Quorate.Server.Platform.Safeguards.ActionRequests;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>Writes a message of task protocol 2.</summary>
 internal sealed class CeleryEditor : IJobEditor

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>
 /// Presents the entries of the <see cref="CeleryFailureIndex"/> as failed jobs, and retries or dismisses them.

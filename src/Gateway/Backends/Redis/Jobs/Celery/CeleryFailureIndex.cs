@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Server.Platform;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>What a gateway has learned about one failure, from its result or from its events.</summary>
 /// <param name="At">The Unix time of the failure in milliseconds.</param>

@@ -1,7 +1,7 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>The parts of an attached Redis that the <see cref="CeleryWatch"/> of each primary uses.</summary>
 internal sealed class CeleryHost(CeleryNames names, ConnectionString address, Budget budget, ScanPace pace)

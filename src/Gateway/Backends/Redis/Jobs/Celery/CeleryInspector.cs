@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>
 /// Celery's broker has no workers and no finished tasks. The result backend has the error of a retried task.

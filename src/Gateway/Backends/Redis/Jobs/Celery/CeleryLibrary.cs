@@ -1,9 +1,12 @@
 using System.IO.Compression;
 using System.Text.RegularExpressions;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>
 /// Celery's Redis transport. The bindings of each exchange name its queues, and a queue has one list for each priority. A worker keeps the messages that

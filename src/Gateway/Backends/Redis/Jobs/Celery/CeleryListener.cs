@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>A task that may have failed.</summary>
 /// <param name="Failed">The event <c>task-failed</c>; undefined if only its result was announced.</param>

@@ -1,6 +1,7 @@
 using System.Text;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <param name="Exchange">The empty exchange lets Celery restore a message to its queue without a binding.</param>
 internal sealed record CeleryRoute(string RoutingKey, object Priority, string Exchange = "");

@@ -1,7 +1,7 @@
-using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Logs.Connections;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>The keys and channels of the one Celery application that a system watches.</summary>
 /// <param name="Prefix">The broker's <c>global_keyprefix</c>.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>
 /// Adds failures to the index, from the hints of a <see cref="CeleryListener"/> and from scans of the results.

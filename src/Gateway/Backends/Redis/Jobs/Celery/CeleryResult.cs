@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>The stored result of a task, as far as it is JSON.</summary>
 /// <param name="IsWhole">False if the value is too large or malformed. Members are then missing.</param>

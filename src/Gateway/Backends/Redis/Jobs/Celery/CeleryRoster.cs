@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>What the gateway knows about the workers with one name.</summary>
 internal sealed record CeleryWorker(string Name)

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>How certain the queue of a failed task is. A more certain queue replaces the recorded one.</summary>
 internal enum QueueEvidence

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>
 /// Passes over all results. The first pass is fast. Later passes find the failures that no subscription has announced,

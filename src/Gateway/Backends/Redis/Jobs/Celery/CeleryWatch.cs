@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Node.Hosting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>
 /// Adds workers, running tasks and failed tasks to Celery's queues. Loops in the background listen, record what was

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>Follows the workers through their heartbeats, and asks them for their queues and running tasks.</summary>
 internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)

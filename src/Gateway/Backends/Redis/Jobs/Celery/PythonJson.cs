@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Celery;
 
 /// <summary>
 /// Python writes the literals <c>NaN</c> and <c>Infinity</c>, which JSON lacks. They are read as strings with an

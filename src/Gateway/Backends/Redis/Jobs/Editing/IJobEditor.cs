@@ -1,7 +1,6 @@
 using System.Text.Encodings.Web;
-using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Editing;
 
 /// <summary>
 /// Writes jobs with data from a user, in the format of one library. Data has the form of a job's <c>arguments</c>.

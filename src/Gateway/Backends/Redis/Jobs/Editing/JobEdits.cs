@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Editing;
 
 /// <summary>Plans the actions that write a user's data: adding a job, and retrying a failed job with corrected data.</summary>
 internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue queue)

@@ -1,7 +1,8 @@
-using Quorate.Gateway.Adapters;
-using static Quorate.Gateway.Safeguards.ActionRequests;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using static Quorate.Server.Platform.Safeguards.ActionRequests;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Hangfire;
 
 /// <summary>
 /// A Hangfire job can call any public method. A new job therefore takes its method from an existing one, and never from a user.

@@ -1,6 +1,7 @@
 using System.Text;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Hangfire;
 
 /// <summary>
 /// The history of a Hangfire job has every state with its data, including the failures that an automatic retry replaced.

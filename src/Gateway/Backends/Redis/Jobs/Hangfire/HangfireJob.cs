@@ -1,8 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Hangfire;
 
 /// <summary>A Hangfire job: a hash for the call, a hash for the current state, and a list of past states. Type names are only displayed.</summary>
 internal static class HangfireJob

@@ -1,4 +1,9 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Hangfire;
 
 /// <summary>Hangfire with the storage Hangfire.Redis.StackExchange. Each queue has a list of ids. All other states are shared by all queues.</summary>
 internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibrary

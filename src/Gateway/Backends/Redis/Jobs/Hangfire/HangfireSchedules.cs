@@ -1,6 +1,7 @@
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Hangfire;
 
 /// <summary>
 /// Hangfire's recurring jobs. The score of each is the time of its next run, or not positive if it has none.

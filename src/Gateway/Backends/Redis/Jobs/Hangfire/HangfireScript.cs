@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Hangfire;
 
 /// <summary>
 /// The transitions of Hangfire. It changes a job's state only while it holds the job's state lock, so the script leaves a locked job alone. A deleted job

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
 /// <summary>
 /// Reads what one library records beside its queues. A queue argument also identifies the installation and its server.

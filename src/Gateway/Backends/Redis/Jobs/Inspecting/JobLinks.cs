@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
 /// <summary>Converts a library's references to jobs and queues into those of the API.</summary>
 internal static class JobLinks

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
 /// <summary>An entry of a set, and its position.</summary>
 /// <param name="Queue">The queue that has the set. For a shared set, any queue of the installation.</param>

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
 /// <summary>Collects what a library records about one job beyond its current state, and each limit that was reached.</summary>
 internal sealed class JobRecords(JobStore store)

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
 /// <summary>
 /// Reads failed jobs and schedules across the queues of a scope. No figure includes a job that the caller may not read.

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
 /// <summary>The workers of one Redis. Viewers share one reading, and each gets the part that concerns its queues.</summary>
 internal sealed class WorkerList

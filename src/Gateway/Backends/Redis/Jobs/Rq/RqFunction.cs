@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Rq;
 
 /// <summary>
 /// Finds the name of a job's function. The description cannot tell it, because an application can put any text there.

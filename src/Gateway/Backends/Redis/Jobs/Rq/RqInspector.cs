@@ -1,6 +1,7 @@
 using System.Text;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Rq;
 
 /// <summary>
 /// RQ keeps about the last 10 results of a job in a stream. A return value is usually a pickle, which is never interpreted.

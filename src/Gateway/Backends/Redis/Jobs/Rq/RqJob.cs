@@ -1,8 +1,8 @@
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Rq;
 
 /// <summary>The hash of an RQ job. Its data is a compressed pickle, which is only decompressed. Since 1.12, its errors are in a stream of results.</summary>
 internal static class RqJob

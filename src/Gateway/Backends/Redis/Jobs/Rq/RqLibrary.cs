@@ -1,4 +1,8 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Rq;
 
 /// <summary>RQ. Each queue has a list of ids and a sorted set for each other state. Workers can be suspended only for all queues together.</summary>
 internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Rq;
 
 /// <summary>
 /// The transitions of RQ. Its scheduler reads the due jobs and enqueues them in a second step, so a change between the two would

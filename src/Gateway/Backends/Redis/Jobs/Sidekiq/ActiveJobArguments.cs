@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text.Encodings.Web;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 
 /// <summary>
 /// The only argument of an ActiveJob is an envelope. It contains the real arguments, with markers for their Ruby types.

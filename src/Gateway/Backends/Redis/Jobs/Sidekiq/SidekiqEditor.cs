@@ -1,7 +1,8 @@
 using System.Text;
-using static Quorate.Gateway.Safeguards.ActionRequests;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using static Quorate.Server.Platform.Safeguards.ActionRequests;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 
 internal sealed class SidekiqEditor : IJobEditor
 {

@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+
+namespace Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 
 /// <summary>
 /// Sidekiq keeps only the last error of a job. Each process reports its jobs with its heartbeat, every 5 to 10 seconds.

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 
 /// <summary>The JSON of a Sidekiq job. Version 8 records times in milliseconds, and earlier versions in seconds.</summary>
 internal static class SidekiqJob

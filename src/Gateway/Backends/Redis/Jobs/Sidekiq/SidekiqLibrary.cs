@@ -1,6 +1,10 @@
+using Quorate.Gateway.Backends.Redis.Jobs.Actions;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Editing;
+using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 
 /// <summary>Sidekiq. Entries are whole jobs. Scheduled, retrying and dead jobs of all queues share sorted sets. Each process lists its work.</summary>
 internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrary

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Coverage;
 
 /// <summary>A row that the gateway monitors.</summary>
 /// <param name="Noun">What a message calls it.</param>

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Coverage;
 
 /// <summary>
 /// Compares a reading of a system with the earlier ones. A row that was read and is now unknown is a loss. So is a

@@ -1,6 +1,8 @@
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
 /// <summary>The jobs of one queue that keep failing, and that their library will retry.</summary>
 /// <param name="Since">The first failure of the outage.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
 /// <summary>
 /// Finds when an outage of a job queue began, among the queue's usual failures or during an earlier outage.

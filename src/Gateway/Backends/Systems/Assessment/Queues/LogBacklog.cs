@@ -1,4 +1,6 @@
-namespace Quorate.Gateway.Systems;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
+
+namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
 /// <summary>
 /// Describes the backlog of a topic or stream by its groups, because it also retains the messages that all of them have

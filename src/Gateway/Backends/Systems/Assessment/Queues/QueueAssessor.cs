@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
 /// <summary>What the polls have shown of one topic, stream, list or job queue. The value is immutable.</summary>
 internal sealed record QueueMemory

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
 /// <summary>
 /// Decides whether the jobs of one queue keep failing although they have retries left. All methods are pure.

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
 /// <summary>How the failed attempts of a queue compare with its successful ones.</summary>
 internal enum FailedShare

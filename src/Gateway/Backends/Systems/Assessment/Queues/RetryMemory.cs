@@ -1,7 +1,10 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Redis.Jobs;
+using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
 /// <summary>A job that a poll has found waiting for a retry.</summary>
 /// <param name="Job">As it was last seen.</param>

@@ -1,6 +1,7 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>
 /// Dates the next record of a reader in one partition. A producer can give a record any timestamp, so the ends that

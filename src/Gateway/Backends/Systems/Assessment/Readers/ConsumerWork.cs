@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>All partitions of one member of a Kafka group, in all of the group's topics.</summary>
 internal sealed class ConsumerWork

@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>What the polls have shown of a Kafka group in all of its topics together. The value is immutable.</summary>
 /// <param name="Rate">The records a second that one member can process, as far as the polls show; zero if they do not.</param>

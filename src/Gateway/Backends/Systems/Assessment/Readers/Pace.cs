@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>How long a reader usually pauses, and when such a pause last ended.</summary>
 internal readonly record struct Schedule(TimeSpan Length, DateTimeOffset At)

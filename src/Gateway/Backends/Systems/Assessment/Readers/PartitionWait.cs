@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>Why the records of a partition are unread.</summary>
 internal enum WaitKind

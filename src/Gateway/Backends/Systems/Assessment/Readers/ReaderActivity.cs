@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>The use of one consumer group. Records that arrive for the group are no use of it.</summary>
 /// <param name="UsedAt">When a poll last saw a consumer or a changed position; null if none has.</param>

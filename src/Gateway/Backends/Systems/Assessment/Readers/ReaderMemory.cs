@@ -1,7 +1,8 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>What the polls have shown of one reader in one source. The value is immutable.</summary>
 internal sealed record ReaderMemory

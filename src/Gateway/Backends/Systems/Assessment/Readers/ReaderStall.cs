@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>A reader that a gateway has seen stand still for too long. It stays stuck until it moves.</summary>
 /// <param name="Cursor">Where it stands in that partition.</param>

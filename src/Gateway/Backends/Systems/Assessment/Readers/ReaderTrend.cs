@@ -1,7 +1,7 @@
-using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Server.Platform.Metrics;
 
-namespace Quorate.Gateway.Systems;
+namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 /// <summary>Adds an observation of a reader to the track of its lag.</summary>
 internal static class ReaderTrend

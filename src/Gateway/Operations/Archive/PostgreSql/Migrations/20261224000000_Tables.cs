@@ -1,7 +1,7 @@
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.PostgreSql.Migrations;
 
 /// <summary>The initial schema. Released databases have recorded this id, so neither the id nor the schema may change.</summary>
 [DbContext(typeof(ArchiveContext))]

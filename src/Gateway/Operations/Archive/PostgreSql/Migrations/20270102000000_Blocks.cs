@@ -1,7 +1,7 @@
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.PostgreSql.Migrations;
 
 /// <summary>It changes no existing table, so gateways of earlier releases keep working.</summary>
 [DbContext(typeof(ArchiveContext))]

@@ -1,7 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Operations.Archive.PostgreSql.Migrations;
 
 /// <summary>The model after the last migration. EF Core compares it with <see cref="ArchiveContext"/> to find changes that lack a migration.</summary>
 [DbContext(typeof(ArchiveContext))]
@@ -11,7 +11,7 @@ internal sealed class ArchiveContextModelSnapshot : ModelSnapshot
     {
         modelBuilder.HasAnnotation("ProductVersion", "10.0.15").HasAnnotation("Relational:MaxIdentifierLength", 63).UseIdentityByDefaultColumns();
 
-        modelBuilder.Entity("Quorate.Gateway.Archive.BlockRow", entity =>
+        modelBuilder.Entity("Quorate.Gateway.Operations.Archive.Blocks.BlockRow", entity =>
         {
             entity.Property<int>("Step").HasColumnType("integer").HasColumnName("step");
             entity.Property<long>("At").HasColumnType("bigint").HasColumnName("at");
@@ -22,7 +22,7 @@ internal sealed class ArchiveContextModelSnapshot : ModelSnapshot
             entity.ToTable("blocks");
         });
 
-        modelBuilder.Entity("Quorate.Gateway.Archive.PointRow", entity =>
+        modelBuilder.Entity("Quorate.Gateway.Operations.Archive.PointRow", entity =>
         {
             entity.Property<int>("Step").HasColumnType("integer").HasColumnName("step");
             entity.Property<long>("Series").HasColumnType("bigint").HasColumnName("series");
@@ -37,7 +37,7 @@ internal sealed class ArchiveContextModelSnapshot : ModelSnapshot
             entity.ToTable("points");
         });
 
-        modelBuilder.Entity("Quorate.Gateway.Archive.PositionRow", entity =>
+        modelBuilder.Entity("Quorate.Gateway.Operations.Archive.PositionRow", entity =>
         {
             entity.Property<string>("Name").HasColumnType("text").HasColumnName("name");
             entity.Property<long>("Value").HasColumnType("bigint").HasColumnName("value");
@@ -45,7 +45,7 @@ internal sealed class ArchiveContextModelSnapshot : ModelSnapshot
             entity.ToTable("positions");
         });
 
-        modelBuilder.Entity("Quorate.Gateway.Archive.SeriesRow", entity =>
+        modelBuilder.Entity("Quorate.Gateway.Operations.Archive.SeriesRow", entity =>
         {
             entity.Property<long>("Id").HasColumnType("bigint").HasColumnName("id");
             entity.Property<string>("Region").IsRequired().HasColumnType("text").HasColumnName("region");
@@ -56,7 +56,7 @@ internal sealed class ArchiveContextModelSnapshot : ModelSnapshot
             entity.ToTable("series");
         });
 
-        modelBuilder.Entity("Quorate.Gateway.Records.RecordRow", entity =>
+        modelBuilder.Entity("Quorate.Server.Platform.Records.RecordRow", entity =>
         {
             entity.Property<string>("Kind").HasColumnType("text").HasColumnName("kind");
             entity.Property<string>("Region").HasColumnType("text").HasColumnName("region");

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Where a page ended, as an opaque text: the position of its last item, base64url. Positions are ordered as texts.</summary>
 internal static class Cursor

@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Whether a change is only to be described and not to be made.</summary>
 internal sealed record DryRunQuery(bool Value) : IBindable<DryRunQuery>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Checks of durations in milliseconds.</summary>
 internal static class Durations

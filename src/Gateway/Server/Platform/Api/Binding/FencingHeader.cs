@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Primitives;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Locks;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>
 /// The lock or election, and the token, that a write depends on: <c>&lt;lock&gt;:&lt;token&gt;</c>, the name percent-encoded.

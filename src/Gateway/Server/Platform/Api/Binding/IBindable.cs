@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>A handler's parameter that reads itself from the request, and says for OpenAPI what it reads.</summary>
 internal interface IBindable<TSelf> : IBindableFromHttpContext<TSelf>, IEndpointParameterMetadataProvider

@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Asks the members of a Byzantine cluster to override a policy or an owner.</summary>
 internal static class OverrideHeader

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Small JSON values that the replicated state passes on without reading them. No bytes stand for null.</summary>
 internal static class Payloads

@@ -2,9 +2,9 @@ using System.Reflection;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Compare-and-set as HTTP knows it (RFC 9110 §13.1).</summary>
 /// <param name="Expected">As in <see cref="KvPut.Expected"/>.</param>

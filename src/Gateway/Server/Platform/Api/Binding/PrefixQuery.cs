@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Narrows a list to names that begin with a text; empty for all.</summary>
 /// <param name="Parts">What those of them begin with that the caller may read: in order, and none within another.</param>

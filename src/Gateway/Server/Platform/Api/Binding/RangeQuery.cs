@@ -1,7 +1,7 @@
 using System.Reflection;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>A range of time; an end that is null is open.</summary>
 internal sealed record RangeQuery(DateTimeOffset? From, DateTimeOffset? To) : IBindable<RangeQuery>

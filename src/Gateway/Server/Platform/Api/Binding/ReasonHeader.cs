@@ -1,8 +1,8 @@
 using System.Reflection;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Why an operator did this; null when nobody said.</summary>
 internal sealed record ReasonHeader(string? Value) : IBindable<ReasonHeader>

@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Requests a receipt for a write in Byzantine mode.</summary>
 internal static class ReceiptHeader

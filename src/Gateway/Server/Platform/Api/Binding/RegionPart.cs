@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>What one region has of a list of all regions.</summary>
 /// <param name="Cursors">Where each item stands.</param>

@@ -3,9 +3,9 @@ using System.Reflection;
 using System.Text;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>A key or name that stands in the path as one percent-encoded segment: 1 to 512 bytes of UTF-8, any character but NUL.</summary>
 /// <remarks>Reads and deletions also accept <see cref="Names.IsReserved">reserved names</see>; other writes only those that are stored.</remarks>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Session ids as clients see them: the log index of the entry that opened the session, in decimal digits.</summary>
 internal static class SessionIds

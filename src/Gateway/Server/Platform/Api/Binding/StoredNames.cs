@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>Looks up <see cref="Names.IsReserved">reserved names</see>: a write may use one that is stored already, but may not create one.</summary>
 /// <remarks>The list is complete. Objects of all other kinds were introduced after these names had been reserved.</remarks>

@@ -2,10 +2,11 @@ using System.Diagnostics;
 using System.Reflection;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Api.OpenApi;
 using Quorate.Node.Diagnostics;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Api.Retries;
 
-namespace Quorate.Gateway.Api.Binding;
+namespace Quorate.Server.Platform.Api.Binding;
 
 /// <summary>The headers that every write understands.</summary>
 internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeaders>

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Api.Guards;
+namespace Quorate.Server.Platform.Api.Guards;
 
 /// <summary>
 /// Bounds the bytes of request bodies that are held at once: many large bodies that come together are refused as overload instead of

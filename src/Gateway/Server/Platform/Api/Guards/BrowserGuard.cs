@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
-using Quorate.Gateway.Hosting;
+using Quorate.Server.Platform.Hosting;
 
-namespace Quorate.Gateway.Api.Guards;
+namespace Quorate.Server.Platform.Api.Guards;
 
 /// <summary>
 /// Keeps the pages of others from using the gateway through the browser of an operator. Where nobody signs in, whoever

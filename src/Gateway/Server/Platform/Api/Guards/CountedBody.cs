@@ -2,7 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Api.Guards;
+namespace Quorate.Server.Platform.Api.Guards;
 
 /// <summary>The body of a request, which tells how much of it has arrived and is held, and does not wait for ever for the rest.</summary>
 /// <param name="count">Told after each piece how many bytes have arrived and how many of them are held; what it throws ends the reading.</param>

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Api.Guards;
+namespace Quorate.Server.Platform.Api.Guards;
 
 /// <summary>
 /// Keys and names are path segments and may hold any character. The server decodes a path before it is routed, all but <c>%2F</c>,

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Quorate.Gateway.Api.Input;
+namespace Quorate.Server.Platform.Api.Input;
 
 /// <summary>How the types of requests and responses appear in JSON.</summary>
 internal static class ContractTypes

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.OpenApi;
-using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Http;
+using Quorate.Server.Platform.Api.OpenApi;
+using Quorate.Server.Platform.Http;
 
-namespace Quorate.Gateway.Api.Input;
+namespace Quorate.Server.Platform.Api.Input;
 
 /// <summary>
 /// Rejects the unknown names in the query and the body of one operation before its handler runs, whichever reader the

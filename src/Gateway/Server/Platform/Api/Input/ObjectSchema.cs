@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using static Quorate.Gateway.Api.Input.ContractTypes;
+using static Quorate.Server.Platform.Api.Input.ContractTypes;
 
-namespace Quorate.Gateway.Api.Input;
+namespace Quorate.Server.Platform.Api.Input;
 
 /// <summary>
 /// The members that an object in a request body can have, derived from its contract type. Users' values and

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Serialization;
 
-namespace Quorate.Gateway.Api.Input;
+namespace Quorate.Server.Platform.Api.Input;
 
 /// <summary>The members of a kind of object that the gateway returns, derived from its response type.</summary>
 internal sealed class ReturnedShape

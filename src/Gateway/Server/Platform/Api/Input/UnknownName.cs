@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Input;
+namespace Quorate.Server.Platform.Api.Input;
 
 /// <summary>A name that the operation reads in another part of the request.</summary>
 /// <param name="Description">As a message names it: <c>the header 'If-Match'</c>.</param>

@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>Metadata of endpoints that answer bytes with the type that somebody gave them.</summary>
 internal sealed class AnswersAnyType;

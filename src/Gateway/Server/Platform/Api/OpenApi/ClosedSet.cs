@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.OpenApi;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>
 /// Closed sets of words. A text is one of a set when its description begins so: <c>One of `ready`, `dead`</c>. The comments of the contract name the

@@ -3,7 +3,7 @@ using System.Xml;
 using System.Xml.Linq;
 using System.Xml.XPath;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>The comments of an assembly as clients read them: members by their names in JSON, and words spelled out where the code names the class that has them.</summary>
 internal sealed class ContractComments(string assembly)

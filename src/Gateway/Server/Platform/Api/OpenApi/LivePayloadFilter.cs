@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>What the live messages of an endpoint carry, as endpoint metadata.</summary>
 internal sealed record LivePayloadDoc(Type Type);

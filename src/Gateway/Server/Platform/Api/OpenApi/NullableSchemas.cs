@@ -1,6 +1,6 @@
 using Microsoft.OpenApi;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>
 /// In OpenAPI 3.0, <c>nullable</c> needs a <c>type</c> beside it and does not override a referenced schema. Other schemas admit null with <c>oneOf</c>.

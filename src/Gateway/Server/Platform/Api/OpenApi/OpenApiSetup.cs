@@ -4,7 +4,7 @@ using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.Swagger;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>The description of the API at <c>/openapi/v1.json</c>, and a page to try it at <c>/swagger</c>.</summary>
 internal static class OpenApiSetup

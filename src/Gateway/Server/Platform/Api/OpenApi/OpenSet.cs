@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>Generated clients throw on a value that an <c>enum</c> lacks. A set in a response is therefore a string that lists its known values.</summary>
 internal static class OpenSet

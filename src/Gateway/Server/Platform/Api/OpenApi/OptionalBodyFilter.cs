@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>Describes the body of an operation with <see cref="OptionalBody"/> as not required.</summary>
 internal sealed class OptionalBodyFilter : IOperationFilter

@@ -1,6 +1,6 @@
 using Microsoft.OpenApi;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>A parameter of an endpoint, as OpenAPI describes it.</summary>
 /// <param name="Description">Begins as <see cref="ClosedSet.Describe"/> says when there are only certain values.</param>

@@ -2,7 +2,7 @@ using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>Describes the problems that an endpoint answers: one response per status, with the codes that may stand in it.</summary>
 internal sealed class ProblemFilter : IOperationFilter

@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>Adds the members of all error codes to the schema of <see cref="Problem"/>, so that a generated client has one exception type.</summary>
 internal sealed class ProblemSchemaFilter : IDocumentFilter

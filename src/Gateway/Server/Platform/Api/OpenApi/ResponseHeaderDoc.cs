@@ -1,6 +1,6 @@
 using Microsoft.OpenApi;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>A header of an endpoint's successful response, as OpenAPI describes it.</summary>
 internal sealed record ResponseHeaderDoc(string Name, string Description)

@@ -2,7 +2,7 @@ using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>Describes the headers of successful responses, and what a read with an <c>ETag</c> answers to whoever has the version already.</summary>
 internal sealed class ResponseHeaderFilter : IOperationFilter

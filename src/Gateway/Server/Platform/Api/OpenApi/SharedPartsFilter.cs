@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace Quorate.Gateway.Api.OpenApi;
+namespace Quorate.Server.Platform.Api.OpenApi;
 
 /// <summary>Describes once what many operations share: parameters, and the problems of a status.</summary>
 internal sealed class SharedPartsFilter : IDocumentFilter

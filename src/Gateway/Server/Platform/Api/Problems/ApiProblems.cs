@@ -1,7 +1,7 @@
 using Microsoft.Net.Http.Headers;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Api.Problems;
+namespace Quorate.Server.Platform.Api.Problems;
 
 /// <summary>The problems that any request may come to, and the table from exceptions and bare statuses to them.</summary>
 internal static class ApiProblems

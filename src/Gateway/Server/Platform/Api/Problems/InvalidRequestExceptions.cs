@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Problems;
+namespace Quorate.Server.Platform.Api.Problems;
 
 /// <summary>An argument of the request is outside what the contract allows.</summary>
 /// <param name="field">Name of the body member, header, query or path parameter, as the client wrote it.</param>

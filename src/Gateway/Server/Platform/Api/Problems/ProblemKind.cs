@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Problems;
+namespace Quorate.Server.Platform.Api.Problems;
 
 /// <summary>What all problems of one code have in common. Each feature declares its own; <see cref="ApiProblems"/> has those of all.</summary>
 /// <param name="Code">One of <see cref="ErrorCodes"/>.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Api.Problems;
+namespace Quorate.Server.Platform.Api.Problems;
 
 internal static partial class ProblemLog
 {

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Connections;
-using Quorate.Engines.Links;
+using Quorate.Logs.Links;
 
-namespace Quorate.Gateway.Api.Problems;
+namespace Quorate.Server.Platform.Api.Problems;
 
 /// <summary>
 /// Turns what goes wrong under the paths of the API into problem details: exceptions, and statuses that the framework left without a body.

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Serialization;
 using Microsoft.Net.Http.Headers;
 
-namespace Quorate.Gateway.Api.Problems;
+namespace Quorate.Server.Platform.Api.Problems;
 
 /// <summary>An error as it is answered: problem details (RFC 9457) with the members of <see cref="Problem"/>.</summary>
 /// <param name="kind">Decides code, status, type and title.</param>

@@ -3,7 +3,7 @@ using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Gateway.Api.Problems;
+namespace Quorate.Server.Platform.Api.Problems;
 
 /// <summary>What became of a write that was carried out, as a session shows it later.</summary>
 /// <param name="Kind">In the words of the API: <c>lock_granted</c>.</param>

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.GatewayRecords;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api.Retries;
 
 /// <summary>Applies a write that is not one log entry at most once for each <c>Idempotency-Key</c>.</summary>
 /// <remarks>

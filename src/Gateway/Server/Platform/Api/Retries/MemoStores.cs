@@ -3,7 +3,7 @@ using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Quotas;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api.Retries;
 
 /// <summary>
 /// Where an <see cref="IdempotentWrite"/> keeps its claims and outcomes. The first memo of a name wins.

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http.Features;
 using Quorate.Core.Codec;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api.Retries;
 
 /// <summary>
 /// Identifies a write as its caller sent it. The cluster recognizes a retry by it, even if the handler builds another

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Api.OpenApi;
+using Quorate.Server.Platform.Api.OpenApi;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api.Retries;
 
 /// <summary>Marks a write that changes nothing, such as a preview. It is safe to repeat, so it needs no key.</summary>
 internal sealed record ChangesNothing;

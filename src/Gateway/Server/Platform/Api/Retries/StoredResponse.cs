@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Quorate.Gateway.Api;
+namespace Quorate.Server.Platform.Api.Retries;
 
 /// <summary>
 /// Honors the <c>Idempotency-Key</c> of a write by storing its response. An error is not stored, so that its retry is a

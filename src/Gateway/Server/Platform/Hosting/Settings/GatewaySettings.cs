@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using System.Reflection;
 using Quorate.Client.Coordination;
-using static Quorate.Gateway.Hosting.NumberUnit;
+using static Quorate.Server.Platform.Hosting.Settings.NumberUnit;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>Every setting of the gateway and the read replica. Parsing, validation, the settings page, help and reference follow from these fields.</summary>
 /// <remarks>A category begins a section of the reference. After a change, <c>GeneratedTextTests</c> prints the command that updates both texts.</remarks>

@@ -1,6 +1,6 @@
 using Quorate.Client.Coordination;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>Finds the setting that an unknown key probably means.</summary>
 internal static class KeySuggestions

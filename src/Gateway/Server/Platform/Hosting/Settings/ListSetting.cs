@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>A list, written as one string with separators or as an array. If both forms are set, the later configuration source wins.</summary>
 /// <param name="Rule">Completes "must be" in the error for an item that <paramref name="IsValid"/> rejects.</param>

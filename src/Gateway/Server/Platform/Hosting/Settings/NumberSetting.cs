@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <param name="Name">Completes "must be" in an error.</param>
 /// <param name="Suffixes">The units in which limits and defaults are written, the largest first.</param>

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>Keys that were settings once. Each stops the start, with an error that names its replacement.</summary>
 internal static class RemovedSettings

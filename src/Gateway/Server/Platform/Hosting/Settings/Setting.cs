@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>
 /// Declares one configuration key: how its value is parsed and validated, and how it is documented. <see cref="GatewaySettings"/> has them all.

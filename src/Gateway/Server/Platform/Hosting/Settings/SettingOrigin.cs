@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration.EnvironmentVariables;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>Where the value of a key comes from.</summary>
 /// <param name="Source">One of <see cref="SettingSources"/>.</param>

@@ -4,7 +4,7 @@ using Quorate.Core.Raft;
 using Quorate.Node;
 using Quorate.Node.Transport;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>The formats of values that <see cref="GatewaySettings"/> refers to.</summary>
 internal static partial class SettingRules

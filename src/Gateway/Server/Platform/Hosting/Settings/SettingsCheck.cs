@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>Validates each setting by itself, before anything reads it. Rules that involve several settings are with the options that they build.</summary>
 internal static class SettingsCheck

@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>The errors of <c>appsettings.json</c>, which the framework loads.</summary>
 internal static class SettingsFile

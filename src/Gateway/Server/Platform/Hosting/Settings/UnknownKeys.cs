@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration.CommandLine;
 using Microsoft.Extensions.Configuration.EnvironmentVariables;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Server.Platform.Hosting.Settings;
 
 /// <summary>Finds the keys that are meant for Quorate, but are not settings. Each of them stops the start.</summary>
 /// <remarks>A configuration also holds the whole environment, and a file can have sections of other programs.</remarks>
