@@ -5,7 +5,8 @@ public sealed class FolderCircleTests
 {
     private static readonly string[] Wholes =
     [
-        "Quorate.Byzantine", "Quorate.Peers", "Quorate.Dashboard.Components.Pages", "Quorate.Gateway.Backends.Redis",
+        "Quorate.Byzantine", "Quorate.Peers", "Quorate.Tendermint",
+        "Quorate.Dashboard.Components.Pages", "Quorate.Gateway.Backends.Redis",
         "Quorate.Gateway.Backends.Systems", "Quorate.Gateway.Operations.Archive", "Quorate.Gateway.Operations.Health",
     ];
 

@@ -55,7 +55,7 @@ public sealed class GeneratedTextTests
 
         AssertCurrent("src/Gateway/Server/Platform/Hosting/CommandLine.Help.cs", $$""""
             // Generated from GatewaySettings: {{Update}}
-            namespace Quorate.Gateway.Hosting;
+            namespace Quorate.Server.Platform.Hosting;
 
             public static partial class CommandLine
             {
