@@ -5,7 +5,6 @@ global using Quorate.Dashboard.Components.Pages.Alerts;
 global using Quorate.Dashboard.Components.Pages.Approvals;
 global using Quorate.Dashboard.Components.Pages.Audit;
 global using Quorate.Dashboard.Components.Pages.Backups;
-global using Quorate.Dashboard.Components.Pages.Barriers;
 global using Quorate.Dashboard.Components.Pages.Blobs;
 global using Quorate.Dashboard.Components.Pages.Cache;
 global using Quorate.Dashboard.Components.Pages.Changes;

@@ -34,7 +34,7 @@ public sealed class UnknownKeyTests
     }
 
     [Theory]
-    [InlineData("Quorate.Server.Cluster.Nodes.Members")]
+    [InlineData("Cluster.Members")]
     [InlineData("FaultInjection")]
     [InlineData("Systems")]
     [InlineData("Auth:Groups")]

@@ -32,6 +32,9 @@ internal static class SettingNames
         // Only a gateway behind a proxy makes this call.
         GatewayConfiguration.Proxies(recorded, []);
 
+        // Only the program's banner reads this key.
+        GatewaySettings.SignInLink.Find(recorded);
+
         var keys = SettingRecorder.Keys.Keys.Where(key => key == "urls" || (key.Contains(':') && !Framework.Contains(key.Split(':')[0]))).ToList();
         keys.RemoveAll(key => key.Split(':') is ["Systems", not "*", ..] or ["Auth", "Groups", not "*", ..]);
 
