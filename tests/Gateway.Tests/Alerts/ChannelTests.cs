@@ -18,6 +18,23 @@ public sealed class ChannelTests : IDisposable
     public void Dispose() => _receiver.Dispose();
 
     [Fact]
+    public async Task Channel_ChangedOrSentBack_KeepsItsKindAndAddress()
+    {
+        await using var cluster = await ClusterFixture.StartAsync();
+        var (api, room) = (cluster.Api, Routes.AlertChannel("room"));
+        (await api.PutAsync(room, """{"errorTexts":true}""")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "kind");
+        (await api.PutAsync(room, $$"""{"kind":"chat","address":"{{_receiver.Address}}kept","severity":"critical"}""")).Ok();
+
+        (await api.PutAsync(room, """{"errorTexts":true}""")).Ok();
+        var sentBack = (await api.PutAsync(room, (await api.GetAsync(Routes.AlertChannels))["items"][0].GetRawText())).Ok();
+
+        Assert.Equal(("critical", true), (sentBack["severity"].GetString(), sentBack["errorTexts"].GetBoolean()));
+        (await api.PostAsync(Routes.TestChannel("room"))).Ok();
+        Assert.Single(_receiver.Bodies("/kept"), body => body.Contains("is testing this channel"));
+        (await api.PutAsync(room, """{"kind":"webhook"}""")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "address");
+    }
+
+    [Fact]
     public async Task Channel_AddedByAnAdministrator_IsEncrypted_AndWorksAtEveryGateway()
     {
         await using var first = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", $"--Alerts:Channels=file chat {_receiver.Address}file critical");

@@ -56,7 +56,7 @@ internal static class ChannelEndpoints
         TypedResults.Ok(await TestAsync(Parse("test", request), context));
 
     /// <summary>
-    /// Adds or replaces a notification channel. The address is stored encrypted, for all gateways of the cluster. The channel receives the alerts of every
+    /// Adds or changes a notification channel. The address is stored encrypted, for all gateways of the cluster. The channel receives the alerts of every
     /// region that the gateway serves, or only those of a saved view.
     /// </summary>
     private static async Task<Execute<AlertChannelView>> PutAlertChannel(
@@ -65,7 +65,9 @@ internal static class ChannelEndpoints
     {
         Require("name", NodeOptions.IsName(name.Value, 64), "must be 1 to 64 letters, digits, '.', '_' or '-'");
         var existing = await FindStoredAsync(name.Value, store, cancel);
-        var view = Parse(name.Value, request with { Severity = request.Severity ?? existing?.View.Severity }).View with
+        var storedAddress = store.FindAddress(name.Value);
+        request = WithStored(request, existing?.View, storedAddress);
+        var view = Parse(name.Value, request).View with
         {
             View = request.View is "" ? null : request.View ?? existing?.View.View,
             ErrorTexts = request.ErrorTexts ?? existing?.View.ErrorTexts,
@@ -77,16 +79,30 @@ internal static class ChannelEndpoints
                 new ProblemResult(ApiProblems.LimitReached, $"There are already {MaxChannels} channels. Remove one first."));
         }
 
-        var put = store.Put(view, request.Address);
+        var put = store.Put(view, request.Address!);
         var stored = view with { IsStored = true };
         if (dryRun.Value)
         {
-            var matches = store.HasAddress(name.Value, request.Address);
+            var matches = storedAddress?.Trim() == request.Address!.Trim();
             return precondition.DryRun(put, store.Cluster, stored with { MatchesStored = matches });
         }
 
         return precondition.Write(
             put, (CommandResult.Done _) => stored with { Revision = put.RevisionAfter(store.Cluster) }, store.Cluster);
+    }
+
+    /// <summary>An address belongs to its kind, so a channel of another kind does not inherit it.</summary>
+    private static PutAlertChannelRequest WithStored(
+        PutAlertChannelRequest request, AlertChannelView? stored, string? address)
+    {
+        var kind = request.Kind ?? stored?.Kind;
+        var kept = kind == stored?.Kind ? address : null;
+        return request with
+        {
+            Kind = kind,
+            Address = request.Address ?? kept,
+            Severity = request.Severity ?? stored?.Severity,
+        };
     }
 
     /// <summary>Removes a notification channel that was added through the API.</summary>
@@ -108,14 +124,15 @@ internal static class ChannelEndpoints
     private static AlertChannel Parse(string name, PutAlertChannelRequest request)
     {
         var severity = request.Severity ?? ProblemSeverities.Warning;
-        Require("kind", ChannelAddress.IsKind(request.Kind), ChannelAddress.KindRule);
+        var kind = request.Kind ?? "";
+        Require("kind", ChannelAddress.IsKind(kind), ChannelAddress.KindRule);
         Require("severity", AlertChannels.IsSeverity(severity), SeverityRule);
         Names.RequireText("address", request.Address ?? "", MaxAddressBytes);
         try
         {
-            var address = ChannelAddress.Parse(request.Kind, request.Address ?? "");
+            var address = ChannelAddress.Parse(kind, request.Address ?? "");
             address.RejectUnknownOptions();
-            return new AlertChannel(new AlertChannelView(name, request.Kind, address.Url.Host, severity), () => address);
+            return new AlertChannel(new AlertChannelView(name, kind, address.Url.Host, severity), () => address);
         }
         catch (FormatException error)
         {

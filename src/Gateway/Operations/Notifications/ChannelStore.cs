@@ -40,17 +40,16 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
     public GatewayRecordPut Put(AlertChannelView view, string address) =>
         Records.Put(view.Name, new StoredChannel(view.Kind, view.Host, view.Severity, _protector.Protect(address), view.View, view.ErrorTexts));
 
-    /// <summary>False if there is no such channel, or this gateway cannot decrypt its address.</summary>
-    public bool HasAddress(string name, string address)
+    /// <returns>Null if there is no such channel, or this gateway cannot decrypt its address.</returns>
+    public string? FindAddress(string name)
     {
         try
         {
-            return Records.Find(Cluster, name) is { } stored
-                && _protector.Unprotect(stored.Value.Address).Trim() == address.Trim();
+            return Records.Find(Cluster, name) is { } stored ? _protector.Unprotect(stored.Value.Address) : null;
         }
         catch (CryptographicException)
         {
-            return false;
+            return null;
         }
     }
 

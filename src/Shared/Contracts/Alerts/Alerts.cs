@@ -360,14 +360,15 @@ public static class AlertChannelKinds
     public const string PagerDuty = "pagerduty";
 }
 
-/// <param name="Kind">One of <see cref="AlertChannelKinds"/>.</param>
+/// <param name="Kind">One of <see cref="AlertChannelKinds"/>. Required for a new channel.</param>
 /// <param name="Address">
 /// An HTTP or HTTPS URL. For mail: <c>smtp://user:password@host:587?from=…&amp;to=…</c>. For PagerDuty:
 /// <c>https://events.pagerduty.com/v2/enqueue#routingKey=…</c>. The address is stored encrypted and is never returned.
+/// Required for a new channel, and for another kind.
 /// </param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>: the minimum severity to send. Default: <c>warning</c>, or the channel's current one.</param>
 /// <example>{ "kind": "webhook", "address": "https://pager.example.org/hooks/quorate", "severity": "critical" }</example>
-public sealed record PutAlertChannelRequest(string Kind, string Address, string? Severity = null)
+public sealed record PutAlertChannelRequest(string? Kind = null, string? Address = null, string? Severity = null)
 {
     /// <summary>The saved view to which the channel is limited. An empty string removes the limit. Default: the channel's current view, or none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
