@@ -38,7 +38,8 @@ internal static class SystemEndpoints
             ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SystemProblems.NotFound);
         kept.MapCommand(HttpMethods.Put, Routes.Systems + "/{name}", PutSystem,
                 SystemProblems.Unavailable, ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
-            .WithMetadata(new HasSecrets(WithoutSecrets), ValidateOnly);
+            .WithMetadata(new HasSecrets(WithoutSecrets), ValidateOnly)
+            .AcceptsBack(typeof(SystemConnection));
         kept.MapCommand(HttpMethods.Delete, Routes.Systems + "/{name}", DeleteSystem, ApiProblems.RevisionMismatch);
     }
 

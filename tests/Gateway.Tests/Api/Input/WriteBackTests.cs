@@ -113,6 +113,16 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task ConnectionOfASystem_SentBack_IsAConditionalWrite()
+    {
+        var connection = new SystemConnection(_name, "redis://127.0.0.1:1", Revision: 7);
+
+        var answer = await SendAsync("PUT systems/*", JsonSerializer.Serialize(connection, ContractJson.Options));
+
+        answer.Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.RevisionMismatch);
+    }
+
+    [Fact]
     public void EveryResource_HasATest()
     {
         // UnknownInputTests covers queues. A blob is not JSON, and no response contains the address of a channel or a system.
