@@ -44,11 +44,18 @@ internal static partial class Quantity
             : null;
 
     /// <summary>The milliseconds of a duration with a unit, or of <c>hh:mm:ss</c>.</summary>
-    public static decimal? Duration(string text) =>
-        TimeSpan.TryParseExact(text.Trim(), "c", CultureInfo.InvariantCulture, out var span)
-        && span >= TimeSpan.Zero && text.Count(letter => letter == ':') == 2
-            ? (decimal)span.Ticks / TimeSpan.TicksPerMillisecond
-            : Sum(text, TimeUnits);
+    public static decimal? Duration(string text)
+    {
+        var isTime = TimeSpan.TryParseExact(text.Trim(), "c", CultureInfo.InvariantCulture, out var span);
+        if (isTime && span >= TimeSpan.Zero && text.Count(letter => letter == ':') == 2)
+        {
+            return (decimal)span.Ticks / TimeSpan.TicksPerMillisecond;
+        }
+
+        // In systemd and Grafana, M means months.
+        var isAmbiguous = Terms().Match(text).Groups["unit"].Captures.Any(unit => unit.Value == "M");
+        return isAmbiguous ? null : Sum(text, TimeUnits);
+    }
 
     public static long? Whole(decimal? value) =>
         value is { } number and <= long.MaxValue && decimal.IsInteger(number) ? (long)number : null;

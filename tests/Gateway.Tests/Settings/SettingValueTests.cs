@@ -107,6 +107,10 @@ public sealed class SettingValueTests
     public void Range_TakesUnits(string text, int min, int max) => Assert.Equal((min, max), Quantity.MillisecondRange(text));
 
     [Fact]
+    public void Duration_WithACapitalM_IsRejected_BecauseItCanMeanMonths() =>
+        Assert.Equal([null, 60_000, 1], ((string[])["1M", "1m", "1MS"]).Select(Quantity.Milliseconds));
+
+    [Fact]
     public void Translate_AnItemOfASecretList_IsRejected() =>
         Assert.Contains("Alerts:ChannelsFile", Assert.Throws<StartupException>(() =>
             CommandLine.Translate(["--Alerts:Channels:0=a"])).Message, StringComparison.Ordinal);
