@@ -32,6 +32,16 @@ internal static class KeySuggestions
         return ByLetters.GetValueOrDefault(Letters(key)) ?? PartByPart(key.Split(':'));
     }
 
+    /// <summary>The setting whose short option or whose key without its section is this key.</summary>
+    public static string? Shortened(string key)
+    {
+        var option = GatewaySettings.All.FirstOrDefault(
+            setting => $"--{key}".Equals(setting.Option, StringComparison.OrdinalIgnoreCase));
+        var path = Array.Find(
+            Paths, path => path.Length > 2 && string.Join(':', path[1..]).Equals(key, StringComparison.OrdinalIgnoreCase));
+        return option?.Key ?? (path is null ? null : string.Join(':', path));
+    }
+
     /// <summary>The setting with nearly the same last part, preferably in the key's own section.</summary>
     public static string? Misplaced(string key)
     {

@@ -48,7 +48,7 @@ internal static partial class UnknownKeys
         {
             EnvironmentVariablesConfigurationProvider => IsOurVariable(key),
             CommandLineConfigurationProvider => IsOurOption(key),
-            _ => !IsComment(key) && IsOurs(key),
+            _ => !IsComment(key) && (IsOurs(key) || KeySuggestions.Shortened(key) is not null),
         };
     }
 
@@ -111,7 +111,8 @@ internal static partial class UnknownKeys
             return $"{subject} was removed. Use {replacement}.";
         }
 
-        if ((KeySuggestions.Misspelled(key) ?? KeySuggestions.Misplaced(key)) is { } meant)
+        var meant = KeySuggestions.Misspelled(key) ?? KeySuggestions.Shortened(key) ?? KeySuggestions.Misplaced(key);
+        if (meant is not null)
         {
             return $"{subject} is not a setting. Did you mean {meant}?";
         }
