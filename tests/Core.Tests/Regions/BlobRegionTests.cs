@@ -5,6 +5,7 @@ using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Core.Tests.StateMachine;
@@ -132,6 +133,28 @@ public sealed class BlobRegionTests
         Assert.Equal(SyncOperation.DeleteBlob, _eu.State.Sync.Get(_eu.State.Sync.Last)!.Operation);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Write_OverAVersionThatNoClientCouldRead_IsAnOpenConflict(bool deletes)
+    {
+        Array.ForEach([_eu, _us], region => region.Replica.Apply(new FormatRaise(FormatTable.Newest)));
+        Put(_us, "a", 1, 1);
+        Exchange(_eu, _us);
+        ArriveAll(_eu);
+        Put(_eu, "a", 2, 2);
+        _us.Take(_eu.News());
+
+        _us.Replica.Apply(deletes ? new BlobDelete("a") : new BlobPut("a", 5, BlobSteps.Digest(4), BlobSteps.Chunks(4, 1), "text/plain"));
+        Exchange(_eu, _us);
+        ArriveAll(_eu);
+
+        Assert.Equal(Shown(_us), Shown(_eu));
+        Assert.Equal(deletes ? null : BlobSteps.Digest(4), _eu.State.Blobs.Get("a")?.Sha256);
+        Assert.All([_eu, _us], region => Assert.Equal(ConflictStatus.Open, region.OnlyConflict().Status));
+        Assert.All([_eu, _us], region => Assert.Equal(BlobSteps.Digest(2), Assert.Single(region.State.Blobs.Losers).Content.Sha256));
+    }
+
     [Fact]
     public void Put_OverABlobThatIsStillArriving_TakesItsPlaceEverywhere()
     {
@@ -173,13 +196,20 @@ public sealed class BlobRegionTests
         Assert.Equal((0, 0), (_us.State.Blobs.Count, _us.State.Blobs.Arriving));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Category", "Slow")]
-    public void Regions_AnyOrderAndAnyDuplicates_HoldTheSameBlobs() => Properties.Hold(
+    public void Regions_AnyOrderAndAnyDuplicates_HoldTheSameBlobs(bool isNewestFormat) => Properties.Hold(
         (from region in Gen.Choose(0, 2) from act in Gen.Choose(0, 11) from a in Gen.Choose(0, 1000) select (region, act, a)).ListOf(),
         script =>
         {
             var regions = Ids.Select(Exchanging).ToArray();
+            foreach (var region in regions.Where(_ => isNewestFormat))
+            {
+                region.Replica.Apply(new FormatRaise(FormatTable.Newest));
+            }
+
             var changes = new List<ChangeEvent>();
             foreach (var (which, act, a) in script.Take(60))
             {

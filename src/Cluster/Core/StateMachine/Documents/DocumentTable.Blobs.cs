@@ -17,15 +17,34 @@ public sealed partial class DocumentTable
     public static bool HasLostItsBlobs(Conflict conflict) => AreManifests(conflict.Collection) && !conflict.IsCurrent;
 
     /// <summary>The version that writing or deleting a blob here and now makes.</summary>
-    internal DocumentVersion NextManifest(string id, byte[]? manifest, in ApplyContext context) =>
-        Next(ManifestsOrNew(context).Versions(id), regions.Self, manifest, context);
+    internal DocumentVersion NextManifest(string id, byte[]? manifest, in ApplyContext context)
+    {
+        var before = ManifestsOrNew(context).Versions(id);
+        var version = Next(before, regions.Self, manifest, context);
+        if (!AwaitsContent(id, context))
+        {
+            return version;
+        }
+
+        var own = before.From(regions.Writer)?.Clock ?? VectorClock.Empty;
+        return version with { Clock = own.Next(regions.Writer, floor: version.Dot - 1) };
+    }
 
     /// <summary>A blob was written or deleted here.</summary>
+    /// <param name="version">From <see cref="NextManifest"/>.</param>
     internal void WriteManifest(string id, DocumentVersion version, in ApplyContext context)
     {
         var collection = ManifestsOrNew(context);
         var before = collection.Versions(id);
-        Write(collection, id, before, version, Overwriting(collection, id, before), context);
+        if (before.Join(version).Versions is [_] || !context.Rules.KeepsLosers)
+        {
+            Write(collection, id, before, version, Overwriting(collection, id, before), context);
+            return;
+        }
+
+        Replace(collection, id, before, before.Join(version), context);
+        var kind = version.IsDeletion ? ChangeKind.Delete : ChangeKind.Update;
+        regions.Offer(ChangeOf(regions.Self, collection, kind, version.At) with { Key = id, Version = version }, context);
     }
 
     /// <summary>A blob was here before blobs were exchanged: nobody elsewhere has seen it, nor it what is elsewhere.</summary>
@@ -59,6 +78,12 @@ public sealed partial class DocumentTable
             blobs.Keep(id, versions);
         }
     }
+
+    /// <summary>
+    /// Whether no client of this region can have read the blob's latest version. A write is then concurrent with it.
+    /// </summary>
+    private bool AwaitsContent(string id, in ApplyContext context) =>
+        context.Rules.KeepsLosers && blobs.GetArrival(id) is { } arrival && arrival.Region != regions.Writer;
 
     private static bool AreManifests(string collection) => collection == Manifests;
 
