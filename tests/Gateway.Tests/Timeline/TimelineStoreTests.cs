@@ -23,6 +23,18 @@ public sealed class TimelineStoreTests : IDisposable
     }
 
     [Fact]
+    public void Entry_ThatIsFlushed_SurvivesWithoutAStop()
+    {
+        using var killed = Open();
+        Add(killed, 1);
+
+        killed.Flush();
+
+        using var restarted = Open();
+        Assert.Equal("1", Assert.Single(restarted.All()).Message);
+    }
+
+    [Fact]
     public async Task Entry_ThatIsHeardOfAgain_IsKeptOnce()
     {
         await RunAsync(store => Add(store, 1, 2));

@@ -150,6 +150,7 @@ internal static class HistoryEndpoints
 
         var (at, notice) = (request.At ?? now, new Notice("system.annotation", Notice.Info, text, text, context.Caller()?.Account));
         feed.Report(at, notice);
+        timeline.Flush();
         return TypedResults.Ok(new EventView(at.ToUnixTimeMilliseconds(), at, notice.Topic, notice.Severity, text, text, notice.Who));
     }
 

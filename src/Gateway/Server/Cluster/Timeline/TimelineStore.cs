@@ -25,6 +25,7 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
+    private readonly Lock _writing = new();
     private readonly Pulse _added = new();
     private readonly Queue<EventView> _entries = [];
     private readonly HashSet<EventView> _known = [];
@@ -96,6 +97,9 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     /// <summary>What came after an id, oldest first.</summary>
     public IReadOnlyList<EventView> After(long id) => Interlocked.Read(ref _last) == id ? [] : [.. All().TakeWhile(entry => entry.Id > id).Reverse()];
 
+    /// <summary>Syncs all entries to disk. A failure is logged, and the entries are written later.</summary>
+    public void Flush() => Write(syncs: true);
+
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         // The shutdown timeout must not end this wait, or two threads would write the same file.
@@ -146,14 +150,20 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         return true;
     }
 
-    private void Write()
+    private void Write(bool syncs = false)
     {
-        if (After(_written) is not { Count: > 0 } fresh)
+        lock (_writing)
         {
-            return;
+            var fresh = After(_written);
+            if (fresh.Count > 0 || syncs)
+            {
+                Append(fresh, syncs);
+            }
         }
+    }
 
-
+    private void Append(IReadOnlyList<EventView> fresh, bool syncs)
+    {
         try
         {
             Disk.CreateDirectory(Path.GetDirectoryName(_file)!);
@@ -170,8 +180,13 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
             using var file = Disk.Open(_file, FileMode.OpenOrCreate, FileAccess.Write, bufferSize: 0);
             file.Seek(0, SeekOrigin.End);
             file.Write(Encoding.UTF8.GetBytes(string.Concat(lines)));
-            (_written, _failed) = (fresh[^1].Id, false);
+            _written = fresh.Count > 0 ? fresh[^1].Id : _written;
+            _failed = false;
             _lines += fresh.Count;
+            if (syncs)
+            {
+                Disk.Sync(file);
+            }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
