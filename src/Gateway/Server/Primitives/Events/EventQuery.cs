@@ -35,7 +35,8 @@ internal sealed record EventQuery(string Pattern, ClusterPosition? After) : IBin
 
     private static ClusterPosition? ReadAfter(HttpContext context)
     {
-        if (QueryFilters.Text(context, AfterField) is not { } text)
+        // An empty position is an unset variable, and must not replay all events.
+        if (context.Request.Query[AfterField] is not [{ } text])
         {
             return null;
         }
