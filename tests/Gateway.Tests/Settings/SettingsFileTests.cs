@@ -29,7 +29,7 @@ public sealed class SettingsFileTests : IDisposable
 
     [Theory]
     [InlineData("latin1", "The text is not valid UTF-8.")]
-    [InlineData("utf-16", "Line 1, byte 2 is not valid JSON.")]
+    [InlineData("utf-16", "The text is not valid UTF-8.")]
     public void File_ThatCannotBeDecoded_NamesTheCause(string encoding, string expected)
     {
         File.WriteAllBytes(SettingsPath, Encoding.GetEncoding(encoding).GetBytes(Sample));

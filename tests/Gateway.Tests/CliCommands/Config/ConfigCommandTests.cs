@@ -108,7 +108,7 @@ public sealed class ConfigCommandTests
             0 created, 2 updated, 0 deleted, 7 unchanged.
 
             """, rotated.Succeeded());
-        Assert.True(target.Cluster.Service<ChannelStore>().HasAddress("ops", Hook + "2"));
+        Assert.Equal(Hook + "2", target.Cluster.Service<ChannelStore>().FindAddress("ops"));
         Assert.All([before, rotated],
             outcome => Assert.DoesNotMatch("hook-secret|p@ss|p%40ss|rotated", outcome.Output + outcome.Errors));
 
