@@ -38,6 +38,22 @@ public sealed class StaleObjectTests(ClusterFixture cluster)
         await cluster.Api.DeleteAsync(Route(path));
     }
 
+    [Theory]
+    [InlineData("kv/*", """{"value":1}""", "revision")]
+    [InlineData("workflows/*", $"{{{Steps}}}", "revision")]
+    [InlineData("procedures/*", """{"source":"function run() {}"}""", "version")]
+    public async Task Object_WithoutItsCondition_IsCopiedToAnotherName(string path, string body, string condition)
+    {
+        await PutAsync(path, body);
+        var read = (await GetAsync(path)).AsObject();
+        read.Remove(condition);
+
+        await PutAsync($"{path}-copy", read.ToJsonString());
+
+        (await cluster.Api.DeleteAsync(Route($"{path}-copy"))).Ok();
+        (await cluster.Api.DeleteAsync(Route(path))).Ok();
+    }
+
     [Fact]
     public async Task Procedure_ThatWasCreatedAgain_CannotBeSentBack()
     {

@@ -43,11 +43,18 @@ internal sealed record RevisionMember(string Name, string? Other = null)
 
             context.Features.Set(new Found(revision, ReadOther(body)));
         }
-        else if (Other is not null && Find(body, Other) is not null && !Precondition.HasHeader(context.Request))
+    }
+
+    /// <summary>Explains an unknown member that the caller has probably taken for the condition.</summary>
+    /// <returns>Null for any other member.</returns>
+    public string? Explain(string member)
+    {
+        if (!member.Equals(Other, StringComparison.OrdinalIgnoreCase))
         {
-            throw new InvalidArgumentException(
-                Other, $"'{Other}' is not a condition. Add '{Name}', or remove '{Other}' to write unconditionally.");
+            return null;
         }
+
+        return $"'{Other}' is not a condition. Send '{Name}' instead, or remove '{Other}' to write unconditionally.";
     }
 
     private static JsonElement? Find(JsonElement body, string name)

@@ -98,9 +98,17 @@ internal sealed class InputCheck : IJsonBodyCheck
             return;
         }
 
-        var parameters = _parameters.Select(each => OtherInput.Of("the query parameter", each));
-        OtherInput[] others = unknown.Parent == "" ? [.. unknown.Others, .. parameters, .. _headers] : unknown.Others;
-        throw (unknown with { Others = others }).ToError("member");
+        if (unknown.Parent == "")
+        {
+            var parameters = _parameters.Select(each => OtherInput.Of("the query parameter", each));
+            unknown = unknown with
+            {
+                Others = [.. unknown.Others, .. parameters, .. _headers],
+                Reason = unknown.Reason ?? _revision?.Explain(unknown.Name),
+            };
+        }
+
+        throw unknown.ToError("member");
     }
 
     private static void Apply(EndpointBuilder endpoint, InputCheck check)
