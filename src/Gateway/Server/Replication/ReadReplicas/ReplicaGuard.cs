@@ -7,26 +7,23 @@ internal sealed class ReplicaGuard(RequestDelegate next, ReplicaReaders readers)
 {
     public async Task InvokeAsync(HttpContext context)
     {
-        if (context.Request.Path.StartsWithSegments("/healthz"))
+        // Nothing is served without an endpoint.
+        if (context.GetEndpoint() is not { } endpoint || context.Request.Path.StartsWithSegments("/healthz"))
         {
             await next(context);
             return;
         }
 
         var rights = await readers.RightsOfAsync(AccessGuard.TokenOf(context.Request).ToString(), context.RequestAborted);
-        if (context.GetEndpoint() is { } endpoint)
+        var route = new Guarded(endpoint);
+        if (AccessGuard.Refuse(context, endpoint, route.Need, AccessLevels.Read, rights) is { } refusal)
         {
-            var route = new Guarded(endpoint);
-            if (AccessGuard.Refuse(context, endpoint, route.Need, AccessLevels.Read, rights) is { } refusal)
-            {
-                await refusal.ExecuteAsync(context);
-                return;
-            }
-
-            var caller = new Caller(new SignedIn(rights.View.Account ?? "", Proof: ""), rights);
-            new Admitted(caller, route, Audit: null).AttachTo(context);
+            await refusal.ExecuteAsync(context);
+            return;
         }
 
+        var caller = new Caller(new SignedIn(rights.View.Account ?? "", Proof: ""), rights);
+        new Admitted(caller, route, Audit: null).AttachTo(context);
         await next(context);
     }
 }
