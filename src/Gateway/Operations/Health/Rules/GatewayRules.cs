@@ -20,6 +20,9 @@ internal sealed record GatewayFacts(Topology Topology) : AreaFacts
     /// <summary>The channels with a recent failure.</summary>
     public IReadOnlyList<AlertChannelView> Failing { get; init; } = [];
 
+    /// <summary>The channels that are limited to a saved view which does not exist.</summary>
+    public IReadOnlyList<string> WithoutView { get; init; } = [];
+
     /// <summary>The channels to which a gateway that has just started has not sent anything yet.</summary>
     public IReadOnlyList<string> Untried { get; init; } = [];
 
@@ -80,6 +83,7 @@ internal sealed class GatewayRules(
         IsArchiveRecovering = archive.IsRecovering,
         Failing =
             [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],
+        WithoutView = [.. channels.All.Where(channel => channel.IsViewMissing).Select(channel => channel.View.Name)],
         Untried =
         [
             .. from channel in channels.All
@@ -128,7 +132,10 @@ internal sealed class GatewayRules(
     public static IEnumerable<Finding> FailingChannels(GatewayFacts facts) =>
         from channel in facts.Failing
         where channel.Failure is not null
-        select new Finding(Named(channel.Name), $"Notifications cannot be sent to {channel.Name}.", Detail: channel.Failure);
+        let message = facts.WithoutView.Contains(channel.Name)
+            ? $"The saved view of {channel.Name} does not exist, so it receives only outages of the cluster."
+            : $"Notifications cannot be sent to {channel.Name}."
+        select new Finding(Named(channel.Name), message, Detail: channel.Failure);
 
     [Finds(ProblemKinds.MonitoringFailed)]
     public static IEnumerable<Finding> FailedTasks(GatewayFacts facts) =>
