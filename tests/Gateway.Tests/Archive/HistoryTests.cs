@@ -63,8 +63,8 @@ public sealed class HistoryTests(Databases databases)
             RecordRow.Of(RecordKinds.Audit, "local", then, "0", act with { At = then, Account = "retired" }));
         await AwaitAsync(cluster, $"{Routes.Leaders}?{Ever}", "retired");
         var audit = $"{Routes.Audit}?operationId=forceReleaseLock&{Ever}";
-        var older = await cluster.Api.GetAsync($"{audit}&cursor={(await cluster.Api.GetAsync(audit))["nextCursor"]}");
-        Assert.Equal("retired", Assert.Single(older["items"].EnumerateArray()).GetProperty("account").GetString());
+        var accounts = (await cluster.Api.GetAsync(audit))["items"].EnumerateArray().Select(item => item.GetProperty("account").GetString());
+        Assert.Equal(["admin", "retired"], accounts);
         using var admin = new HttpClient { BaseAddress = cluster.Address, DefaultRequestHeaders = { Authorization = new("Bearer", cluster.Token) } };
         Assert.Contains(",retired,", await admin.GetStringAsync($"{Routes.AuditExport}?format=csv&{Ever}"));
     }
