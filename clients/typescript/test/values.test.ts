@@ -65,7 +65,7 @@ it("options that would be ignored are rejected", async () => {
         await rejects(write({ headers }), names("headers"));
       }
     }
-    equal(await client.get(name, held), undefined);
+    equal(await client.get(name, { signal: held.signal }), undefined);
     await client.put(name, 1, { signal: held.signal, headers: { ...held.fence, "X-Reason": undefined } });
   });
 });

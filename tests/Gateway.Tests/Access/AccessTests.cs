@@ -248,7 +248,8 @@ public sealed class AccessTests : IAsyncLifetime
         File.Delete($"{GatewayConfiguration.DataDirectory(_cluster.Service<IConfiguration>())}/admin-token");
         await _cluster.RestartAsync();
 
-        Assert.Single((await With(_cluster.Token).GetAccountAsync("admin")).Tokens);
+        // The gateway revokes the lost token after it has written the new one.
+        await Eventually.HoldsAsync(async () => (await With(_cluster.Token).GetAccountAsync("admin")).Tokens.Count == 1);
     }
 
     [Fact]
