@@ -148,7 +148,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task Replay_OfOnePartition_IsRejectedIfTheTopicHasOthers()
+    public async Task Replay_OfOnePartition_IsRejected()
     {
         var (orders, _, _) = (_kafka.Create("orders"), _kafka.Create("single"), _kafka.Create("several", partitions: 2));
         await _kafka.ProduceAsync("single", ("a", "1"));
@@ -156,7 +156,8 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         var request = ToOrders with { Partition = 0 };
 
         Assert.StartsWith("'partition'", await system.PreviewFailsAsync(ErrorCodes.InvalidArgument, SystemActions.Replay, "several", request));
-        await system.ActAsync(SystemActions.Replay, "single", request);
+        Assert.StartsWith("'partition'", await system.PreviewFailsAsync(ErrorCodes.InvalidArgument, SystemActions.Replay, "single", request));
+        await system.ActAsync(SystemActions.Replay, "single", ToOrders);
 
         Assert.Equal(1, orders.Partitions[0].End);
     }
