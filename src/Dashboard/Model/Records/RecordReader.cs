@@ -18,8 +18,12 @@ public sealed class RecordReader
     private string? _position;
     private string? _until;
 
-    internal RecordReader(QuorateClient client, SystemView system, string topic, RecordQuery query) =>
-        (_source, _query, UsesTail) = ((client, system.Name, topic), query, Allows(system, SystemCapabilities.Tail));
+    internal RecordReader(QuorateClient client, IdentityView? user, SystemView system, string topic, RecordQuery query)
+    {
+        _source = (client, system.Name, topic);
+        _query = query;
+        UsesTail = MayTail(user, system, topic);
+    }
 
     internal bool UsesTail { get; private set; }
 
@@ -54,6 +58,12 @@ public sealed class RecordReader
     internal string? UndecodedReason { get; private set; }
 
     internal static bool Allows(SystemView system, string capability) => system.Capabilities?.Contains(capability) == true;
+
+    /// <summary>A tail needs the grant on payloads. A page has the positions, times and sizes without it.</summary>
+    /// <param name="user">Null until the gateway has identified the user.</param>
+    internal static bool MayTail(IdentityView? user, SystemView system, string topic) =>
+        Allows(system, SystemCapabilities.Tail)
+        && (user is null || PayloadPolicies.Allows(system.Payloads, user.Grants, system.Name, topic));
 
     /// <summary>Returns the first record, or null if there is none.</summary>
     internal async Task<RecordItem?> FirstAsync(CancellationToken cancel)
@@ -106,7 +116,7 @@ public sealed class RecordReader
         }
         catch (QuorateException failure) when (UsesTail && !HasStarted && failure.Code == ErrorCodes.Forbidden)
         {
-            // A tail needs the grant on payloads. A page has the positions, times and sizes without it.
+            // The grant was revoked after the page had opened.
             UsesTail = false;
             return await ReadPageAsync(cancel);
         }

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Components.Routing;
 namespace Quorate.Dashboard.Components.Systems.Records;
 
 /// <summary>Tails, searches, exports and produces the records of a Kafka topic or a Redis stream. The query and the open record are in the address.</summary>
-public partial class RecordBrowser(TimeProvider time) : IDisposable
+public partial class RecordBrowser(TimeProvider time, CurrentUser user) : IDisposable
 {
     /// <summary>A live tail reads no faster, so that one viewer of a busy topic cannot use a whole core. The gateway reports what the tail misses.</summary>
     private const double RecordsPerSecond = 5000;
@@ -36,7 +36,7 @@ public partial class RecordBrowser(TimeProvider time) : IDisposable
 
     private bool IsKafka => System.Kind == "kafka";
 
-    private bool CanTail => RecordReader.Allows(System, SystemCapabilities.Tail);
+    private bool CanTail => RecordReader.MayTail(user.Identity, System, Topic);
 
     private bool HasMore => _reader is { IsComplete: false } || _window.Waiting > 0;
 
@@ -116,10 +116,16 @@ public partial class RecordBrowser(TimeProvider time) : IDisposable
     {
         Cancel();
         (_window, _shown, _pausedAt, _reader) = (new(), [], null, null);
-        _failure = _query.Error(Text) ?? (_query.Start == RecordQuery.Latest && !CanTail ? Text["Records.NoTail"] : null);
+        _failure = _query.Error(Text);
+        if (_failure is null && _query.Start == RecordQuery.Latest && !CanTail)
+        {
+            var isEnabled = RecordReader.Allows(System, SystemCapabilities.Tail);
+            _failure = isEnabled ? Text["Payloads.Hidden.records"] : Text["Records.NoTail"];
+        }
+
         if (_failure is null)
         {
-            _reader = new(Client, System, Topic, _query);
+            _reader = new(Client, user.Identity, System, Topic, _query);
             Continue();
         }
     }

@@ -12,14 +12,14 @@ namespace Quorate.Server.Platform.Permissions;
 /// </remarks>
 internal static class PayloadViews
 {
-    /// <summary>The responses that contain no payloads. A system's settings are not payloads.</summary>
+    /// <summary>The responses that contain no payloads. A system's settings and schemas are not payloads.</summary>
     public static readonly FrozenSet<Type> WithoutPayloads =
     [
         typeof(SystemConnection), typeof(SystemView), typeof(SystemTopic), typeof(SystemGroup),
         typeof(SystemStreamView), typeof(Page<SystemConsumer>), typeof(Page<SystemPendingEntry>), typeof(SystemKeyPage),
         typeof(ProduceResponse), typeof(AckRecordsResponse), typeof(PublishToChannelResponse),
         typeof(SystemValueWritten), typeof(DeletedResponse), typeof(SystemLockGrant), typeof(SystemLockReleased),
-        typeof(SystemTopicAcls),
+        typeof(SystemTopicAcls), typeof(TopicSubjects), typeof(SubjectVersion),
     ];
 
     /// <summary>The responses that are returned without their payloads. Each function takes the handler's result and the system's policy.</summary>
