@@ -275,9 +275,17 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     }
 
     /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>
-    private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)
-        ? Create(name, Protector.Unprotect(encrypted), isKept: true)
-        : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting", WhyUnknown)), _time);
+    private SystemWatch Open(string name, string encrypted)
+    {
+        try
+        {
+            return Create(name, Protector.Unprotect(encrypted), isKept: true);
+        }
+        catch (Exception error) when (error is CryptographicException or FormatException)
+        {
+            return new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting", WhyUnknown)), _time);
+        }
+    }
 
     private bool CanOpen(string encrypted)
     {
