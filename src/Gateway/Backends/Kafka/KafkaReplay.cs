@@ -23,9 +23,6 @@ internal sealed class KafkaReplay(
         var (to, count) = (request.To!, request.Count ?? Plan.DefaultCount);
         var destination = await checks.RequireDestinationAsync(to, null);
         var source = await checks.RequireSourceAsync(topic, null);
-        ActionRequests.Require(
-            request.Partition is null || source.Ranges.Keys.All(each => each.Partition.Value == request.Partition),
-            "partition", "does not apply to the action replay, which reads all partitions");
         List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
         var progress = await ReplayProgress.ReadAsync(topic, checkpoints, groups, [.. source.Ranges.Keys]);
         var starts = await ResumeOffsetsAsync(source.Ranges, progress, skipped);

@@ -60,10 +60,7 @@ internal static class ActionRequests
 
         if (action.Declared.MovesTo == ContentDestination.Queue)
         {
-            var unused = $"does not apply to the action {action.Name}";
             Require(request.To != target, "to", "must differ from the source of the messages");
-            Require(request.Partition is null or 0, "partition", $"{unused}, which reads all partitions");
-            Require(request.Key is null or "", "key", $"{unused}, which selects messages with 'filter'");
         }
     }
 
