@@ -131,7 +131,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
         await LoseQuorumAsync();
         await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null,
         [
-            "--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens",
+            "--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens", "--Auth:SignInLink", "true",
             TestTiming.ProductionDeadlines,
         ]);
         using var http = new HttpClient { BaseAddress = gateway.Address };
@@ -190,5 +190,6 @@ public sealed class SharedKeysTests : IAsyncLifetime
     }
 
     private Task<GatewayServer> StartAsync(string name, string secret = "secret") => GatewayServer.StartAsync(
-        Directory.CreateDirectory(Path.Combine(_directory, name)).FullName, "--members", _members, "--Cluster:SecretFile", Path.Combine(_directory, secret), "--Auth:Mode", "Tokens");
+        Directory.CreateDirectory(Path.Combine(_directory, name)).FullName, "--members", _members,
+        "--Cluster:SecretFile", Path.Combine(_directory, secret), "--Auth:Mode", "Tokens", "--Auth:SignInLink", "true");
 }

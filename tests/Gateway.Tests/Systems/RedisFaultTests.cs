@@ -234,11 +234,13 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
         await Assert.ThrowsAsync<RedisServerException>(() => redis.ExecuteAsync("SET", "large", new byte[10 << 20]));
         await system.RowsAsync<SystemMember>(rows => rows is [{ State: SystemStates.Ok, RejectsWrites: { } why }] && why.Contains("rejected 1 write"));
         await RejectsAsync(system, SystemCauses.OutOfMemory, "maxmemory");
-        await redis.SayAsync("CONFIG SET maxmemory 100mb", "CONFIG SET min-replicas-to-write 1");
+
+        // The second gateway can miss the polls with the lower limit. It would then count the rejection later, and share it.
+        await redis.SayAsync("CONFIG RESETSTAT", "CONFIG SET maxmemory 100mb", "CONFIG SET min-replicas-to-write 1");
         await RejectsAsync(system, SystemCauses.TooFewReplicas, "min-replicas-to-write");
         await WriteFailsAsync(redis, "NOREPLICAS");
         await PolledAsync();
-        await redis.SayAsync("CONFIG SET min-replicas-to-write 0", "CLIENT PAUSE 600000 WRITE");
+        await redis.SayAsync("CONFIG RESETSTAT", "CONFIG SET min-replicas-to-write 0", "CLIENT PAUSE 600000 WRITE");
         var postponed = redis.SayAsync("SET a b");
         await RejectsAsync(system, SystemCauses.Paused, "CLIENT UNPAUSE");
         await redis.SayAsync("CLIENT UNPAUSE");
