@@ -26,7 +26,7 @@ public sealed class FailoverTests(Chromium browser)
         await FrameAsync(2);
         await tab.ConfirmAsync(reason: "failover drill");
 
-        await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-health", NodeHealths.Stopped);
+        await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-condition", NodeConditions.Down);
         var second = await NewLeaderAsync(tab, first);
         await tab.ExpectQuorumAsync("2 of 3 voters healthy, none can fail");
         await Expect(tab.QuorumSentence).ToHaveAttributeAsync("data-severity", "warning");
@@ -63,7 +63,7 @@ public sealed class FailoverTests(Chromium browser)
 
         await tab.TestId($"node-isolate-{first}").ClickAsync();
         await tab.ConfirmAsync();
-        await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-health", NodeHealths.Isolated);
+        await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-condition", NodeConditions.Partitioned);
         await NewLeaderAsync(tab, first);
         await Expect(tab.Page.Locator($"[data-testid^='link-'][data-testid*='{first}'][data-state='{LinkStates.Cut}']")).ToHaveCountAsync(2);
         await writer.ExpectProgressAsync();

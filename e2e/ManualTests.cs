@@ -56,7 +56,7 @@ public sealed partial class ManualTests : IAsyncLifetime
         Start("n4", Command("quorate-node --id n4"));
         var address = $"127.0.0.1:{Port("7004")}";
         await Deadlines.EventuallyAsync(
-            async () => (await Client.GetClusterAsync()).Nodes.Any(node => node.Id == "n4" && node.Address == address && node.Health == NodeHealths.Healthy),
+            async () => (await Client.GetClusterAsync()).Nodes.Any(node => node.Id == "n4" && node.Address == address && node.Condition == NodeConditions.Healthy),
             "the gateway has found n4 at its new address");
 
         // Upgrade: one after the other.
@@ -66,7 +66,7 @@ public sealed partial class ManualTests : IAsyncLifetime
             await PutAsync($"without {id}");
             Start(id, first);
             await Deadlines.EventuallyAsync(
-                async () => (await Client.GetClusterAsync()).Nodes.All(node => node.Health == NodeHealths.Healthy), $"all are healthy after {id}");
+                async () => (await Client.GetClusterAsync()).Nodes.All(node => node.Condition == NodeConditions.Healthy), $"all are healthy after {id}");
         }
 
         // Remove: the node says so, and stops.
@@ -147,7 +147,7 @@ public sealed partial class ManualTests : IAsyncLifetime
     {
         var voters = (await Client.ListMembersAsync()).Items.Where(member => member.State == MemberStates.Voter).Select(member => member.Id).ToList();
         var topology = await Client.GetClusterAsync();
-        return voters.SequenceEqual(ids) && topology.Leader is not null && topology.Nodes.Count(node => node.Health == NodeHealths.Healthy) == ids.Length;
+        return voters.SequenceEqual(ids) && topology.Leader is not null && topology.Nodes.Count(node => node.Condition == NodeConditions.Healthy) == ids.Length;
     }, $"{string.Join(", ", ids)} vote and are healthy");
 
     /// <summary>The line of the manual that begins like this, with the ports and directories of this test.</summary>

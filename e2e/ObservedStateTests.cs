@@ -200,7 +200,8 @@ public sealed class ObservedStateTests(Chromium browser)
         await cluster.Gateway.Client.TransferLeadershipAsync("n1");
 
         await cluster.UntilAsync(
-            topology => topology is { Leader: "n1", HealthyVoters: 3, IsToleranceAtMost: false, UnmeasuredLinks: null }
+            topology => topology is { Leader: "n1", HealthyVoters: 3, IsToleranceAtMost: false }
+                && topology.Links.All(link => link.State != LinkStates.Unmeasured)
                 && topology.Nodes[0].IfStopped?.Effect == StopEffects.Election,
             "the link between the released followers is measured");
 

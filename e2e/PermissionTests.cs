@@ -33,7 +33,7 @@ public sealed class PermissionTests(SignInGateway shared, Chromium browser) : IC
         }
 
         Assert.Equal(403, (await page.RunAndWaitForResponseAsync(() => page.ClickAsync("button"), stop)).Status);
-        Assert.NotEqual(NodeHealths.Stopped, (await _gateway.Client.GetClusterAsync()).Nodes.Single(node => node.Id == "n1").Health);
+        Assert.False((await _gateway.Client.GetClusterAsync()).Nodes.Single(node => node.Id == "n1").IsStopped);
 
         var rebound = await (await tab.Page.Context.NewPageAsync()).GotoAsync($"http://{Chromium.ReboundHost}:{_gateway.Address.Port}{Routes.Kv}");
         Assert.Contains(ErrorCodes.ForeignHost, await rebound!.TextAsync(), StringComparison.Ordinal);

@@ -130,7 +130,7 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
     }
 
     private static bool AllHealthy(Topology topology) =>
-        topology.Leader is not null && topology.Nodes.Count == 3 && topology.Nodes.All(node => node.Health == NodeHealths.Healthy);
+        topology.Leader is not null && topology.Nodes.Count == 3 && topology.Nodes.All(node => node.Condition == NodeConditions.Healthy);
 
     private string[] Tls(string option, string name) => IsEncrypted ? [option, Path.Combine(Certificates, name)] : [];
 

@@ -1,3 +1,4 @@
+using Quorate.Common.Actions;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
+using Quorate.Common.Actions;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;

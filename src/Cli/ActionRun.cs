@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Common.Actions;
 
 namespace Quorate.Cli;
 

@@ -14,7 +14,7 @@ internal static class ClusterCommands
         }
 
         call.PrintTable(
-            cluster, ["NODE", "ADDRESS", "ROLE", "HEALTH", "APPLIED", "BEHIND", "CONDITION", "IF_STOPPED"],
+            cluster, ["NODE", "ADDRESS", "ROLE", "CONDITION", "APPLIED", "BEHIND", "IF_STOPPED"],
             cluster.Nodes.Select(RowOf), Summary(cluster));
         call.Exit = cluster.HasQuorum ? Exit.Done : Exit.Unavailable;
     });
@@ -70,7 +70,7 @@ internal static class ClusterCommands
 
     private static object?[] RowOf(NodeView node) =>
     [
-        node.Id, node.Address, node.Role, node.Health, node.IsStatusUnknown ? null : node.AppliedIndex, node.LagEntries,
-        node.Condition, node.IfStopped?.Effect,
+        node.Id, node.Address, node.Role, node.Condition, node.IsStatusUnknown ? null : node.AppliedIndex, node.LagEntries,
+        node.IfStopped?.Effect,
     ];
 }

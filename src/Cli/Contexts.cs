@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Common.Hosting;
 using Quorate.Node.Storage;
 
 namespace Quorate.Cli;

@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Common.Hosting;
 
 namespace Quorate.Cli;
 

@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Text.Unicode;
+using Quorate.Common.Hosting;
 
 namespace Quorate.Cli;
 

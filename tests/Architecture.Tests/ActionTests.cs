@@ -9,8 +9,7 @@ public sealed partial class ActionTests
     [
         "src/Gateway/Server/", "src/Gateway/Backends/Adapters/", "src/Gateway/Backends/Systems/",
         "src/Gateway/Operations/Incidents/",
-        "src/Shared/Contracts/Audit/", "src/Shared/Contracts/Systems/ActionInfo.cs",
-        "src/Shared/Contracts/Systems/OperationGroups.cs",
+        "src/Shared/Contracts/Audit/", "src/Shared/Common/Actions/",
         "src/Dashboard/Components/Systems/", "src/Dashboard/Components/Pages/Incidents/", "src/Dashboard/Model/",
     ];
 

@@ -8,6 +8,7 @@ public sealed class DependencyTests
 {
     private const string Core = "Quorate.Core";
     private const string Contracts = "Quorate.Contracts";
+    private const string Common = "Quorate.Common";
     private const string Client = "Quorate.Client";
     private const string ClientPostgreSql = "Quorate.Client.PostgreSql";
     private const string ClientRedis = "Quorate.Client.Redis";
@@ -29,9 +30,11 @@ public sealed class DependencyTests
 
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["Quorate.Cli"] = [Core, Contracts, Client, Node, Gateway, Server, Backends, Consortium, Tendermint, Peers, Byzantine],
+        ["Quorate.Cli"] =
+            [Core, Contracts, Common, Client, Node, Gateway, Server, Backends, Consortium, Tendermint, Peers, Byzantine],
         [Core] = [],
         [Contracts] = [],
+        [Common] = [Contracts],
         [Client] = [Contracts],
         [ClientPostgreSql] = [Client, Contracts],
         [ClientRedis] = [Client, Contracts],
@@ -39,20 +42,20 @@ public sealed class DependencyTests
         [AspireHosting] = [],
         [Tendermint] = [Core],
         [Peers] = [],
-        [Node] = [Core, Contracts],
-        [Logs] = [Core, Contracts, Node],
-        [Engines] = [Core, Contracts, Node, Logs],
-        [Byzantine] = [Core, Contracts, Node, Logs, Tendermint, Peers],
+        [Node] = [Core, Contracts, Common],
+        [Logs] = [Core, Contracts, Common, Node],
+        [Engines] = [Core, Contracts, Common, Node, Logs],
+        [Byzantine] = [Core, Contracts, Common, Node, Logs, Tendermint, Peers],
         [ClientKafka] = [Client, Contracts, Core, Node, Logs, Engines],
-        [Server] = [Core, Contracts, Client, Node, Logs],
-        [Backends] = [Core, Contracts, Client, Node, Logs, Server, Engines],
-        [Consortium] = [Core, Contracts, Client, Node, Logs, Server, Tendermint, Byzantine],
-        [Operations] = [Core, Contracts, Client, Node, Logs, Server, Backends],
-        [Gateway] = [Core, Contracts, Node, Logs, Server, Backends, Consortium, Operations, Dashboard],
-        [Dashboard] = [Client, Contracts],
+        [Server] = [Core, Contracts, Common, Client, Node, Logs],
+        [Backends] = [Core, Contracts, Common, Client, Node, Logs, Server, Engines],
+        [Consortium] = [Core, Contracts, Common, Client, Node, Logs, Server, Tendermint, Byzantine],
+        [Operations] = [Core, Contracts, Common, Client, Node, Logs, Server, Backends],
+        [Gateway] = [Core, Contracts, Common, Node, Logs, Server, Backends, Consortium, Operations, Dashboard],
+        [Dashboard] = [Client, Contracts, Common],
     };
 
-    private static readonly string[] WithoutPackages = [Core, Contracts];
+    private static readonly string[] WithoutPackages = [Core, Contracts, Common];
 
     public static TheoryData<string> Shipped() => new(ProjectFile.Shipped.Select(project => project.Name));
 

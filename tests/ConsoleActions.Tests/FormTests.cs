@@ -36,13 +36,13 @@ public sealed class FormTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
     {
         var rule = (await Api.ListAlertRulesAsync()).Items.First(each => each.Name == ProblemKinds.BackupOld);
         await Api.PutAlertRuleAsync(
-            rule.Name, new(rule.Severity, rule.Advice, 1001, rule.Expression) { KeepsGrace = true });
+            rule.Name, new(rule.Severity, rule.Advice, 1001, rule.Expression));
         await OpenAsync("/alerts?view=rules");
 
         ActOn(rule.Name, "rule-edit", ("rule-advice", Name));
 
         var saved = (await Api.ListAlertRulesAsync()).Items.First(each => each.Name == rule.Name);
-        Assert.Equal((Name, 1001, true), (saved.Advice, saved.ForMs, saved.KeepsGrace));
+        Assert.Equal((Name, 1001), (saved.Advice, saved.ForMs));
     }
 
     [Fact]

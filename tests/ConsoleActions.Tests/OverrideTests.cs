@@ -56,7 +56,6 @@ public sealed class OverrideTests(OneNode gateway) : ConsoleTest(gateway), IClas
 
         ActOn(ProblemKinds.QueueAbandoned, "rule-edit", ("rule-expression", "queue.unattended_messages >= 200000"));
 
-        Assert.True((await RuleAsync(ProblemKinds.QueueAbandoned)).KeepsGrace);
     }
 
     private async Task<AlertRuleView> RuleAsync(string name) =>

@@ -1,5 +1,7 @@
 using System.Text;
 using Quorate.Client;
+using Quorate.Common.Hosting;
+using Quorate.Common.Problems;
 using Quorate.Contracts;
 using Quorate.Gateway.Operations.Health;
 using Quorate.Logs.Connections;

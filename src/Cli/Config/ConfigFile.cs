@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorate.Common.Hosting;
 using YamlDotNet.Core;
 
 namespace Quorate.Cli.Config;

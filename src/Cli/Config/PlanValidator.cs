@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorate.Common.Problems;
 using static Quorate.Cli.Config.ConfigSection;
 
 namespace Quorate.Cli.Config;
@@ -157,9 +158,8 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
         catch (QuorateException error) when (error.Code == ErrorCodes.SystemUnavailable)
         {
             // A retry cannot help if the system denies the credentials.
-            var code = error.Problem.Detail.Contains(SystemGap.DeniedMark, StringComparison.Ordinal)
-                ? Exit.Usage
-                : Exit.Unavailable;
+            var failure = error.Problem.Extensions?.FirstOrDefault(member => member.Key == "failure").Value.ToString();
+            var code = failure == FailureKinds.Denied ? Exit.Usage : Exit.Unavailable;
             _errors.Add(change.Id, Systems.SecretField, $"The gateway cannot use this system. {error.Problem.Detail}", code);
         }
         catch (QuorateException error) when (error.Problem.Status is 400 or 403 or 404 or 409 or 413 or 414)

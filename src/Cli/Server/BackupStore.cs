@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorate.Common.Problems;
 using Quorate.Node.Storage;
 
 namespace Quorate.Cli;

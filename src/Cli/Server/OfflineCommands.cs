@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Quorate.Byzantine;
 using Quorate.Byzantine.Storage;
+using Quorate.Common.Hosting;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Storage;

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Quorate.Common.Hosting;
 using Quorate.Node.Storage;
 
 namespace Quorate.Cli;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Quorate.Byzantine.Storage;
+using Quorate.Common.Hosting;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Peers.Keys;
 using Quorate.Tendermint.Founding;
@@ -139,7 +140,7 @@ public sealed class LocalConsortium : IAsyncDisposable
                 DurableFile.Replace(path, Encoding.UTF8.GetBytes(genesis.ToJson()));
             }
 
-            var stored = Genesis.Parse(Contracts.SavedText.Read(path));
+            var stored = Genesis.Parse(SavedText.Read(path));
             return (stored.Stake is null) == (stake is null) ? stored : throw new MemberStartException(
                 $"{Path.GetFullPath(path)} is the genesis of a cluster {(stake is null ? "with" : "without")} proof of stake. "
                 + $"Set Consensus:Algorithm to {(stake is null ? "PoS" : "Byzantine")}, or use another data directory.");

@@ -15,7 +15,7 @@ internal static class Headlines
         var nodes = clusters.SelectMany(cluster => cluster.Nodes).ToList();
         return clusters.Exists(cluster => !cluster.HasQuorum) ? WithoutQuorum(regions, text)
             : clusters is [{ Consortium: { } consortium }] ? ConsensusWords.Sentence(consortium, text).Sentence
-            : nodes.Count(node => node.Health != NodeHealths.Healthy) is > 0 and var unwell ? text.Count("Topology.Unwell", unwell, nodes.Count)
+            : nodes.Count(node => node.Condition != NodeConditions.Healthy) is > 0 and var unwell ? text.Count("Topology.Unwell", unwell, nodes.Count)
             : clusters.Exists(cluster => cluster.IsToleranceAtMost) ? text.Count("Topology.Unmeasured", nodes.Count)
             : text.Count(clusters.TrueForAll(cluster => cluster.FaultTolerance > 0) ? "Topology.Tolerant" : "Topology.Fragile", nodes.Count);
     }

@@ -8,7 +8,7 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
     /// <summary>The first alert that fires, or else the worst occurrence of the first rule.</summary>
     public AlertView Alert => Alerts.FirstOrDefault(alert => alert.State == AlertStates.Firing)
         ?? Alerts.Where(alert => alert.Rule == Alerts[0].Rule)
-            .MaxBy(alert => (!NodeCauses.IsCutOff(alert.Problem), alert.Evidence is not null, alert.Peak?.Value))!;
+            .MaxBy(alert => (!alert.Problem.IsCutOff, alert.Evidence is not null, alert.Peak?.Value))!;
 
     public bool IsFiring => Alert.State == AlertStates.Firing;
 
@@ -49,7 +49,7 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
         [
             .. from same in alerts.GroupBy(KeyOf)
                let isLead = same.Contains(lead)
-               let isNode = same.First().Problem is { Info.About: ProblemObject.Node } node && node.Region == lead!.Problem.Region
+               let isNode = same.First().Problem is { Info.About: ObjectKind.Node } node && node.Region == lead!.Problem.Region
                orderby !isLead
                select new AffectedObject(same.Key, [.. same], isLead, !(startsNodes && isNode)),
         ];
@@ -65,7 +65,7 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
             return present;
         }
 
-        if (RetryWave.IsIn(problem with { Detail = peak.Detail }))
+        if (peak.Evidence.Jobs?.FailingState is not null)
         {
             return present;
         }

@@ -13,7 +13,7 @@ public static class ChartMarks
     [
         .. store.Terms.Where(_ => store.Topology?.Consortium is null)
             .Select(term => new ChartMark(term.From, text["Overview.ElectionMark", term.Leader, term.Term])),
-        .. (store.Problems?.Items ?? []).Where(problem => Concerns(problem.Kind, problem.Subject, page, subject)).DistinctBy(problem => problem.Kind)
+        .. (store.Problems?.Items ?? []).Where(problem => Concerns(problem, page, subject)).DistinctBy(problem => problem.Kind)
             .Select(problem => new ChartMark(problem.Since, text["Mark.system.alert.fired", problem.Subject ?? problem.Kind])),
         .. store.Events.Where(item => Concerns(item, page, subject))
             .SelectMany(item => text.Mark(item) is { } label ? (ChartMark[])[new(item.At, label)] : []),
@@ -22,20 +22,19 @@ public static class ChartMarks
     /// <summary>Whether an event can explain a chart. The parameters are those of <see cref="Of"/>.</summary>
     internal static bool Concerns(EventView item, string? page, string? subject) => item.Kind switch
     {
-        "alert" => Concerns(item.Who ?? "", item.Subject, page, subject),
+        "alert" => Concerns(AlertMessages.ProblemOf(item), page, subject),
         "redis" => IsGeneral(page) || page == Addresses.Cache,
         "region" => IsGeneral(page) || page is Addresses.Replication or Addresses.Conflicts,
         _ => true,
     };
 
-    /// <summary>A lost quorum affects every chart. A custom alert's subject contains the series, whose label names the object.</summary>
-    private static bool Concerns(string kind, string? alerting, string? page, string? subject) => IsGeneral(page) || kind switch
+    /// <summary>A lost quorum affects every chart. The series of a custom alert has a label that names the object.</summary>
+    private static bool Concerns(HealthProblem problem, string? page, string? subject) => IsGeneral(page) || problem.Kind switch
     {
         ProblemKinds.NoQuorum => true,
         ProblemKinds.Custom when page == Addresses.Queues =>
-            ProblemTarget.Parse(kind, alerting).Series?.Labels.GetValueOrDefault("queue") is { } queue
-                && (subject is null || subject == queue),
-        _ => TopicOf(ProblemPlaces.PageOf(kind)) == TopicOf(page) && (subject is null || subject == alerting),
+            problem.Object.Labels?.GetValueOrDefault("queue") is { } queue && (subject is null || subject == queue),
+        var kind => TopicOf(ProblemPlaces.PageOf(kind)) == TopicOf(page) && (subject is null || subject == problem.Subject),
     };
 
     private static string? TopicOf(string? page) => page switch

@@ -9,7 +9,7 @@ internal static class ConditionWords
             text["Fact.Label.one", 1, text.Word("Condition", node.Condition), Of(snapshot, text)],
 
         // A Byzantine member that serves the API keeps its connections when fault injection stops it.
-        { Health: NodeHealths.Stopped } => text.Word("Condition", NodeConditions.Down),
+        { IsStopped: true } => text.Word("Condition", NodeConditions.Down),
         _ => text.Word("Condition", node.Condition),
     };
 

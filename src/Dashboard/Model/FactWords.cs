@@ -16,9 +16,9 @@ internal static class FactWords
     {
         { IsDormant: true } => false,
         { Severity: RowSeverities.Warning or RowSeverities.Critical } => true,
-        { Condition: NodeConditions.Partitioned or NodeConditions.CatchingUp } => true,
+        (SystemMember or SystemLag { Node: not null }) and { State: SystemStates.CatchingUp } => true,
         SystemQueue or SystemLock => row.State == SystemStates.Unknown,
-        _ => row.State is SystemStates.Unknown or SystemStates.Pending,
+        _ => row.State is SystemStates.Unknown or SystemStates.Pending or SystemStates.NotReachable,
     };
 
     /// <summary>Names the first rows, and counts the others that need attention.</summary>
@@ -68,7 +68,7 @@ internal static class FactWords
             "region" => text["Fact.Link", worst.Detail, worst.Name],
             _ => Located(worst.Name, place, text),
         };
-        return Sentence(name, 1, OverviewWords.WordOf(worst), text);
+        return Sentence(name, 1, StateWords.Of(FacetOf(panels.First(panel => panel.Rows.Contains(worst))), worst), text);
     }
 
     /// <param name="rows">They have the same state, in the same system and region.</param>
@@ -78,15 +78,15 @@ internal static class FactWords
         var word = StateWords.Of(rows[0]);
         return rows switch
         {
-            _ when word == StateWords.Of("SystemState", SystemStates.Unknown) => text["Fact.Unknown", name],
+            [{ State: SystemStates.Unknown }, ..] => text["Fact.Unknown", name],
             [SystemLeader { Type: ConsortiumRowNames.Consensus, State: SystemStates.UnderReplicated }] =>
                 text["Consensus.Degraded"],
             [SystemConflict { System: SystemView.Own }] => text["Fact.Conflict", name],
             [SystemConflict { System: SystemView.Own }, ..] => text["Fact.Conflicts", name],
             [SystemConflict { Type: var type }, ..] => Sentence(name, rows.Count, text.Word("RowKind", type), text),
-            [SystemLag { BehindSeconds: >= 1 } lag] when word == StateWords.Of("SystemState", SystemStates.Slow) =>
+            [SystemLag { BehindSeconds: >= 1 } lag] when IsBehind(lag) =>
                 text["Fact.Behind", name, text.Lag(lag.TimeLag)],
-            [SystemLock { Holders: [_, ..] } held] when word == StateWords.Of("RowProblem", ProblemKinds.LockAwaited) =>
+            [SystemLock { State: SystemStates.Stuck, Holders: [_, ..] } held] =>
                 text["Fact.Stuck", name, JoinedNames.Of(held.Holders), Format.Number(held.Waiters)],
             _ => Sentence(name, rows.Count, word, text),
         };
@@ -98,6 +98,22 @@ internal static class FactWords
 
     public static string Located(string name, string? place, Text text) =>
         place is null ? name : text["Fact.In", name, place];
+
+    private static string FacetOf(OverviewPanel panel) => panel switch
+    {
+        OverviewTopology => SystemFacets.Members,
+        OverviewLeaders => SystemFacets.Leaders,
+        OverviewLocks => SystemFacets.Locks,
+        OverviewQueues => SystemFacets.Queues,
+        OverviewLag => SystemFacets.Lag,
+        _ => SystemFacets.Conflicts,
+    };
+
+    private static bool IsBehind(SystemLag row) => row is { State: SystemStates.Slow or SystemStates.Behind } or
+    {
+        State: SystemStates.Alerting or SystemStates.Pending,
+        Problems: [ProblemKinds.ReaderBehind or ProblemKinds.FollowerBehind or ProblemKinds.RegionBehind, ..],
+    };
 
     private static string NameOf(IReadOnlyList<SystemRow> rows, Text text) => rows switch
     {
@@ -115,7 +131,7 @@ internal static class FactWords
     private static string? PlaceOf(SystemRow row) => row switch
     {
         not (SystemMember or SystemLeader or SystemLag { Node: not null }
-            or SystemLag { Condition: NodeConditions.NotReachable }) => null,
+            or SystemLag { State: SystemStates.NotReachable }) => null,
         { System: SystemView.Own } => row.Region,
         _ => row.System,
     };

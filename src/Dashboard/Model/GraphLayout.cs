@@ -7,7 +7,7 @@ public readonly record struct GraphPoint(double X, double Y);
 public sealed record GraphEdge(string A, string B, string State, double? RoundTripMs)
 {
     /// <summary>The state of an edge with a direction that no node has measured, and none that is down.</summary>
-    internal const string Unmeasured = "unknown";
+    internal const string Unmeasured = LinkStates.Unmeasured;
 
     internal bool IsSlow { get; init; }
 
@@ -54,8 +54,7 @@ public static class GraphLayout
             return Edges([.. topology.Links.Where(link => link.From == view.Member || link.To == view.Member)]);
         }
 
-        var unmeasured = topology.UnmeasuredLinks?.Select(link => new LinkView(link.From, link.To, GraphEdge.Unmeasured, null));
-        return Edges([.. topology.Links, .. unmeasured ?? []]);
+        return Edges([.. topology.Links]);
     }
 
     private static GraphEdge EdgeOf(string a, string b, List<LinkView> ways)

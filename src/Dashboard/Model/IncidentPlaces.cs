@@ -22,7 +22,7 @@ internal static class IncidentPlaces
     /// <summary>The query for an alert's sparkline. The chart of a queue has a line for each state.</summary>
     public static string? LineOf(AlertView alert)
     {
-        if (alert is not { Series: not null, Problem: { Info.About: ProblemObject.Queue, Subject: { } queue } })
+        if (alert is not { Series: not null, Problem: { Info.About: ObjectKind.Queue, Subject: { } queue } })
         {
             return SeriesOf(alert);
         }

@@ -6,7 +6,7 @@ internal static class IncidentTitle
     /// <summary>The first alert that still fires, or else the cause.</summary>
     public static AlertView Lead(this IReadOnlyList<AlertView> alerts) =>
         alerts.FirstOrDefault(alert => alert.State == AlertStates.Firing)
-        ?? alerts.FirstOrDefault(alert => alert.Rule == alerts[0].Rule && !NodeCauses.IsCutOff(alert.Problem))
+        ?? alerts.FirstOrDefault(alert => alert.Rule == alerts[0].Rule && !alert.Problem.IsCutOff)
         ?? alerts[0];
 
     public static ProblemGroupView AsGroup(this HealthProblem problem) => new(
@@ -65,11 +65,11 @@ internal static class IncidentTitle
         {
             facts.Add(text["Board.Lag", text.Lag(cause.Value, ProblemValue.IsAtLeast(cause))]);
         }
-        else if (cause is { Kind: ProblemKinds.LockAwaited, Detail: { } holder })
+        else if (HealthProblems.HoldersOf(cause.Evidence.Lock) is { } holder)
         {
             facts.Add(text["AlertTable.HeldBy", holder, Format.Number((long?)cause.Value)]);
         }
-        else if (cause is { Kind: ProblemKinds.SystemDegraded, Detail: { } server })
+        else if (cause.Evidence.System?.Server is { } server)
         {
             facts.Add(Format.Name(server));
         }
@@ -119,7 +119,7 @@ internal static class IncidentTitle
         { Cause: SystemCauses.OutOfMemory or SystemCauses.RecordsLost or SystemCauses.NoResponse } => problem.Cause,
         { Cause: NodeCauses.LeaderNotReachable or NodeCauses.NoNodeReachable } => problem.Cause,
         { Target.Aspect: ProblemTarget.Writes } => ProblemTarget.Writes,
-        { Kind: ProblemKinds.ReaderStuck, Detail: SystemStates.Stopped or SystemStates.Stalled } => problem.Detail,
+        { Evidence.Lag.State: (SystemStates.Stopped or SystemStates.Stalled) and var state } => state,
         _ when RetryWave.IsIn(problem) => "jobs_failing",
         _ => problem.Kind,
     };

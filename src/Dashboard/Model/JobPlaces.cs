@@ -22,7 +22,7 @@ internal static class JobPlaces
     /// <param name="wave">When its wave began, if the problem no longer says so.</param>
     public static string Of(string id, HealthProblem problem, DateTimeOffset? wave)
     {
-        var state = RetryWave.IsIn(problem) ? problem.Detail! : JobStates.Failed;
+        var state = problem.FailingState ?? JobStates.Failed;
         return Since(id, state, wave ?? WaveOf(problem));
     }
 

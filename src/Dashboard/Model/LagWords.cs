@@ -48,7 +48,7 @@ internal static class LagWords
         return text.Seconds(rows.Max(row => row.CaughtUpInSeconds ?? 0));
 
         static bool IsNotDraining(SystemLag row) =>
-            row.State is SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow;
+            row.IsHalted || row.State == SystemStates.Slow;
     }
 
     /// <summary>One sentence about the worst row; null if every row is known to have no lag.</summary>

@@ -14,7 +14,7 @@ internal static class MapWords
     /// <param name="cluster">Null for an attached system.</param>
     public static string Tolerance(IReadOnlyList<SystemMember> rows, Topology? cluster, Text text)
     {
-        var known = rows.Where(row => row.State is not (SystemStates.Unknown or SystemStates.Unreachable)).ToList();
+        var known = rows.Where(row => row is { State: not SystemStates.Unknown, IsSilent: false }).ToList();
         var replicas = known.Count(row => row.Type == "replica");
         return (cluster?.FaultTolerance ?? known.Min(row => row.FaultTolerance)) switch
         {
@@ -23,7 +23,7 @@ internal static class MapWords
             _ when known is [] => text["Map.ToleranceUnknown"],
             > 0 and var count when IsAtMost(known, cluster) => text["Map.AtMostCanFail", count],
             { } count => Spares(count, text),
-            _ when known.Exists(row => row.RejectsWrites is not null) => text.Word("Row", "rejects_writes"),
+            _ when known.Exists(row => row.RejectsWrites is not null) => text.Word("SystemState", "rejects_writes"),
             _ when replicas > 0 => text.Count("Map.Replicas", replicas),
             _ => text["Map.ToleranceUnknown"],
         };

@@ -2,9 +2,8 @@ namespace Quorate.Dashboard.Model;
 
 /// <summary>One member as a table row.</summary>
 /// <param name="State">One of <see cref="MemberStates"/>.</param>
-/// <param name="Health">One of <see cref="NodeHealths"/>; null while the topology does not know the node.</param>
 /// <param name="LagEntries">Entries it still has to apply; null when unknown.</param>
-public sealed record MemberRow(string Id, string State, string? Health, long? LagEntries, string Address, string Region)
+public sealed record MemberRow(string Id, string State, long? LagEntries, string Address, string Region)
 {
     /// <summary>Null while the topology does not know the node.</summary>
     internal NodeView? Node { get; init; }
@@ -29,5 +28,5 @@ public sealed record MemberRow(string Id, string State, string? Health, long? La
     };
 
     public static MemberRow Of(MemberView member, NodeView? node) =>
-        new(member.Id, member.State, node?.Health, node?.LagEntries, member.Address, member.Region) { Node = node };
+        new(member.Id, member.State, node?.LagEntries, member.Address, member.Region) { Node = node };
 }

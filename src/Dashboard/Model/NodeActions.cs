@@ -8,7 +8,7 @@ public static class NodeActions
 
     public static bool Applies(NodeView node, string action)
     {
-        var stopped = node.Health == NodeHealths.Stopped;
+        var stopped = node.IsStopped;
         return action switch
         {
             FaultActions.Stop => !stopped,

@@ -35,12 +35,12 @@ internal static class OverrideWords
     /// <summary>The label of the button that adjusts a rule for the object of a problem.</summary>
     public static string AdjustFor(this Text text, HealthProblem problem) => problem.Info.About switch
     {
-        ProblemObject.Queue or ProblemObject.JobQueue => text["Override.AdjustQueue"],
+        ObjectKind.Queue or ObjectKind.JobQueue => text["Override.AdjustQueue"],
         _ when problem.Kind == ProblemKinds.TasksUnattended => text["Override.AdjustQueue"],
-        ProblemObject.Reader => text["Override.AdjustGroup"],
-        ProblemObject.Lock => text["Override.AdjustLock"],
-        ProblemObject.System => text["Override.AdjustSystem"],
-        ProblemObject.Node => text["Override.AdjustNode"],
+        ObjectKind.Reader => text["Override.AdjustGroup"],
+        ObjectKind.Lock => text["Override.AdjustLock"],
+        ObjectKind.System => text["Override.AdjustSystem"],
+        ObjectKind.Node => text["Override.AdjustNode"],
         _ => text["Override.AdjustObject"],
     };
 }

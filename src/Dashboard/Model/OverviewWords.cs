@@ -1,5 +1,3 @@
-using Quorate.Dashboard.Upgrades;
-
 namespace Quorate.Dashboard.Model;
 
 /// <summary>The overview's sentences and labels in the user's language.</summary>
@@ -75,7 +73,7 @@ internal static class OverviewWords
         var place = text.Place(cause);
         return cause.Kind switch
         {
-            ProblemKinds.NoQuorum when nodes is not null && !NodeCauses.IsCutOff(cause) =>
+            ProblemKinds.NoQuorum when nodes is not null && !cause.IsCutOff =>
                 (cause.Region is null ? text["Board.ClusterQuorumLost"] : text["Board.QuorumLost", cause.Region], nodes),
             ProblemKinds.NoSpareVoter when nodes is not null => (place, $"{nodes} {text.Of(cause)}"),
             _ when group.Count == 1 => (place, text.Of(cause)),
@@ -102,21 +100,18 @@ internal static class OverviewWords
 
     /// <summary>The problem's region as a prefix. An external system's problem has none, because its region only monitors it.</summary>
     public static string? Place(this Text text, HealthProblem problem) =>
-        problem.Region is null || ProblemKinds.IsExternal(problem.Kind) || problem.Info.IsOfProcess
+        problem.Region is null || ProblemKindInfo.Of(problem.Kind).IsAttached || problem.Info.IsOfProcess
             ? null
             : text["Board.Place", problem.Region];
 
-    /// <summary>One of <see cref="StateWords"/>.</summary>
-    public static string WordOf(OverviewRow row) => row.Word ?? OldRecords.WordOf(row);
-
     /// <summary>The word for a row's state, with the number of failures that it is about.</summary>
-    public static string StateOf(this Text text, OverviewRow row) => row switch
+    public static string StateOf(this Text text, string facet, OverviewRow row) => row switch
     {
         { State: SystemStates.Conflict, System: SystemView.Own } => text.Word("Conflict.Status", ConflictStatuses.Open),
         _ when ConflictStatuses.All.Contains(row.State) => text.Word("Conflict.Status", row.State),
         { State: SystemStates.Alerting } when RowWords.Failures(row.Problem, row.DeadLetters, text) is { } counted =>
             counted,
-        _ => text.State(WordOf(row)),
+        _ => text.State(StateWords.Of(facet, row)),
     };
 
     /// <returns>The row of a cluster in Byzantine mode, if all other rows are its elections; otherwise null.</returns>

@@ -31,21 +31,22 @@ public static class ProblemPlaces
     private static string AddressOf(HealthProblem problem, ProblemTarget target, string page, DateTimeOffset? wave) =>
         (problem.Info.About, page, target.Subject) switch
     {
-        (ProblemObject.Conflict or ProblemObject.Reader, _, { } id) => SystemPlaces.Of(target.Facet!, open: id),
-        (ProblemObject.System, Addresses.Systems, { } system) => SystemTabs.Home(system),
-        (ProblemObject.System, _, not null) when IsOfServer(problem) => KeyPlaces.Server(target.System, problem.Detail),
-        (ProblemObject.System, _, not null) => Addresses.With(page, ("filter", target.System)),
-        (ProblemObject.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>
+        (ObjectKind.Conflict or ObjectKind.Reader, _, { } id) => SystemPlaces.Of(target.Facet!, open: id),
+        (ObjectKind.System, Addresses.Systems, { } system) => SystemTabs.Home(system),
+        (ObjectKind.System, _, not null) when IsOfServer(problem) =>
+            KeyPlaces.Server(target.System, problem.Evidence.System?.Server),
+        (ObjectKind.System, _, not null) => Addresses.With(page, ("filter", target.System)),
+        (ObjectKind.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>
             JobPlaces.Of(id, problem, wave),
-        (ProblemObject.JobQueue, _, { } id) => Addresses.JobQueue(id, JobStates.Ready),
-        (ProblemObject.Queue, _, { } queue) when problem.Kind == ProblemKinds.DeadLetters =>
+        (ObjectKind.JobQueue, _, { } id) => Addresses.JobQueue(id, JobStates.Ready),
+        (ObjectKind.Queue, _, { } queue) when problem.Kind == ProblemKinds.DeadLetters =>
             JobPlaces.InWave(Addresses.Queue(queue, MessageStates.Dead), wave ?? problem.Failures?.NewSince),
-        (ProblemObject.Queue, _, { } queue) => Addresses.Queue(queue),
-        (ProblemObject.Member, _, { } member) => Addresses.ConsensusMember(member),
-        (ProblemObject.Node, _, { } node) => Addresses.Node(node),
-        (ProblemObject.Lock, _, { } name) => Addresses.Lock(name),
-        (ProblemObject.Link, _, { } link) => Addresses.With(page, ("link", link)),
-        (ProblemObject.Region, Addresses.Replication, { } region) => Addresses.Regions(region),
+        (ObjectKind.Queue, _, { } queue) => Addresses.Queue(queue),
+        (ObjectKind.Member, _, { } member) => Addresses.ConsensusMember(member),
+        (ObjectKind.Node, _, { } node) => Addresses.Node(node),
+        (ObjectKind.Lock, _, { } name) => Addresses.Lock(name),
+        (ObjectKind.Link, _, { } link) => Addresses.With(page, ("link", link)),
+        (ObjectKind.Region, Addresses.Replication, { } region) => Addresses.Regions(region),
         (_, Addresses.Conflicts, { } collection) when problem.Kind == ProblemKinds.DocumentsBlocked =>
             Addresses.With(page, ("status", ConflictStatuses.Open), ("collection", collection)),
         (_, Addresses.Conflicts, _) => Addresses.With(page, ("status", ConflictStatuses.Open)),

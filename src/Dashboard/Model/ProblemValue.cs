@@ -1,11 +1,9 @@
-using Quorate.Dashboard.Upgrades;
-
 namespace Quorate.Dashboard.Model;
 
 /// <summary>Words the value of a problem, which can be a lower bound.</summary>
 internal static class ProblemValue
 {
-    public static bool IsAtLeast(HealthProblem problem) => problem.IsAtLeast ?? OldRecords.IsAtLeast(problem);
+    public static bool IsAtLeast(HealthProblem problem) => problem.IsAtLeast == true;
 
     public static string Of(HealthProblem problem, Text text)
     {

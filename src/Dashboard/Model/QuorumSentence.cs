@@ -128,7 +128,7 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
     {
         var degraded = topology.HealthyVoters < topology.Voters
             || topology is { Engine: null, Voters: > 2, FaultTolerance: 0 }
-            || topology.Nodes.Any(node => node.Health != NodeHealths.Healthy);
+            || topology.Nodes.Any(node => node.Condition != NodeConditions.Healthy);
         return degraded ? Severity.Warning : Severity.Healthy;
     }
 

@@ -66,7 +66,6 @@ internal static class RowWords
         }
 
         if (row is SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
-            && !StateWords.HasFailingJobs(queue)
             && Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted)
         {
             return FailureWords.OfRow(text.Word("RowProblem", kind), counted, queue.Failures, text, now);

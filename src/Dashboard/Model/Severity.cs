@@ -29,7 +29,7 @@ public static class SeverityNames
         NodeConditions.Healthy => Severity.Healthy,
         NodeConditions.CatchingUp => Severity.Info,
         NodeConditions.Behind or NodeConditions.NotReachable => Severity.Warning,
-        NodeConditions.Down when node.Health == NodeHealths.Stopped => Severity.Warning,
+        NodeConditions.Down when node.IsStopped => Severity.Warning,
         NodeConditions.Down or NodeConditions.Partitioned or NodeConditions.NoQuorum => Severity.Critical,
         _ => Severity.Unknown,
     };

@@ -13,7 +13,7 @@ internal static class SystemProblemFilter
         }
 
         var belongs = view.Items.ToLookup(problem => problem.Target.System == system);
-        var counts = view.Counts.Where(count => count.Kind == ProblemKinds.Custom || ProblemKinds.IsExternal(count.Kind) == (system != SystemView.Own))
+        var counts = view.Counts.Where(count => count.Kind == ProblemKinds.Custom || ProblemKindInfo.Of(count.Kind).IsAttached == (system != SystemView.Own))
             .Select(count => count with { Count = count.Count - belongs[false].Count(other => other.Kind == count.Kind && other.Severity == count.Severity) });
         return new(view.At, [.. belongs[true]], [.. counts.Where(count => count.Count > 0)])
         {

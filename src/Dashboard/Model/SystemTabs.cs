@@ -89,7 +89,7 @@ internal static class SystemTabs
 
     private static string? TabOf(HealthProblem problem, string kind) => (problem.Kind, kind) switch
     {
-        _ when ProblemKinds.IsOfJobs(problem.Kind) => Queues,
+        _ when ProblemKindInfo.Of(problem.Kind).About == ObjectKind.JobQueue => Queues,
         (ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind, "kafka") => Groups,
         _ => null,
     };

@@ -112,7 +112,7 @@ public sealed class Text(TimeProvider? time = null, Clock? clock = null)
 
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
     public string Of(HealthProblem problem) => CustomAlertWords.Of(problem, this) is { } custom ? custom
-        : (_words.GetValueOrDefault($"SystemCause.{CauseOf(problem)}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
+        : (_words.GetValueOrDefault($"SystemCause.{problem.SpecificCause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
         ? string.Format(
             CultureInfo.InvariantCulture, words, NameOf(problem.Target), ProblemValue.Of(problem, this), problem.Detail)
             + FailureWords.Sentence(problem, this)
@@ -121,15 +121,12 @@ public sealed class Text(TimeProvider? time = null, Clock? clock = null)
     /// <summary>What to do about a problem. Only built-in advice is translated.</summary>
     public string AdviceOn(HealthProblem problem)
     {
-        var words = _words.GetValueOrDefault($"SystemAdvice.{CauseOf(problem)}")
+        var words = _words.GetValueOrDefault($"SystemAdvice.{problem.SpecificCause}")
             ?? _words.GetValueOrDefault($"Advice.{problem.Kind}");
         return words is null || CauseAdvice.IsWritten(problem)
             ? problem.Advice
             : string.Format(CultureInfo.InvariantCulture, words, problem.Advice);
     }
-
-    /// <summary>Jobs with retries left have sentences of their own.</summary>
-    private static string? CauseOf(HealthProblem problem) => RetryWave.IsIn(problem) ? "failing_jobs" : problem.Cause;
 
     /// <summary>A translated summary of an event whose message has no translation; null in English.</summary>
     public string? What(EventView item) => Translate(item) is null && _words.GetValueOrDefault($"Event.{item.Topic}") is { } words
@@ -164,19 +161,21 @@ public sealed class Text(TimeProvider? time = null, Clock? clock = null)
         _ => this["Incident.ObjectIn", target.Name, target.System],
     };
 
-    private string? Translate(EventView item) => item is { Code: { } code, Arguments: { } arguments } ? Translate(new CodedMessage(code, arguments)) : null;
+    private string? Translate(EventView item)
+    {
+        if (item is not { Code: { } code, Arguments: { } arguments })
+        {
+            return null;
+        }
+
+        // An alert's message is a health problem, which has its own translation by kind.
+        var message = new CodedMessage(code, arguments);
+        var hasProblem = arguments.ContainsKey("problem") && arguments.ContainsKey("kind");
+        return Translate(hasProblem ? message.With("problem", Of(AlertMessages.ProblemOf(item))) : message);
+    }
 
     private string? Translate(CodedMessage? message)
     {
-        // An alert's message is a health problem, which has its own translation by kind.
-        if (message is { Arguments: var given } && given.TryGetValue("problem", out var english) && given.TryGetValue("kind", out var kind))
-        {
-            double? value = double.TryParse(given.GetValueOrDefault("value"), CultureInfo.InvariantCulture, out var number) ? number : null;
-            var problem = new HealthProblem(kind, "", given.GetValueOrDefault("subject"), default, value, given.GetValueOrDefault("detail"), english, "");
-            bool? isAtLeast = bool.TryParse(given.GetValueOrDefault("isAtLeast"), out var stated) ? stated : null;
-            message = message.With("problem", Of(problem with { Cause = given.GetValueOrDefault("cause"), IsAtLeast = isAtLeast }));
-        }
-
         if (clock is not null)
         {
             message = message?.WithTimes(clock.Second);

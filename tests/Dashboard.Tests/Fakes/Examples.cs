@@ -7,22 +7,25 @@ internal static class Examples
 {
     public static DateTimeOffset Now => SettableClock.Start;
 
-    public static NodeView Node(string id, string role = NodeRoles.Follower, string health = NodeHealths.Healthy, bool voter = true) => new(
+    public static NodeView Node(string id, string role = NodeRoles.Follower, string health = NodeConditions.Healthy, bool voter = true) => new(
         id, $"127.0.0.1:70{id[1..]}", "local", role, voter, health, Term: 7, CommitIndex: 12480, AppliedIndex: 12479, LastIndex: 12481,
-        SnapshotIndex: 10000, LastContactMs: 21.4, LagEntries: 1, UptimeMs: 192_000, FsyncP99Ms: 1.9, KeyCount: 42);
+        SnapshotIndex: 10000, LastContactMs: 21.4, LagEntries: 1, UptimeMs: 192_000, FsyncP99Ms: 1.9, KeyCount: 42)
+    {
+        IsStopped = health == NodeConditions.Down,
+    };
 
     /// <summary>Three voters, of which n2 leads.</summary>
     public static Topology Cluster(int healthy = 3, bool quorum = true, bool faultInjection = true) => new(
         Now, new EnvironmentBadge("demo", "#7a4fd0"), quorum ? "n2" : null, Term: 7, LeaderSince: quorum ? Now.AddMinutes(-3) : null,
         quorum, Voters: 3, HealthyVoters: healthy, FaultTolerance: quorum ? Math.Max(0, healthy - 2) : 0,
-        [Node("n1"), Node("n2", NodeRoles.Leader), Node("n3", health: healthy < 3 ? NodeHealths.Stopped : NodeHealths.Healthy)],
+        [Node("n1"), Node("n2", NodeRoles.Leader), Node("n3", health: healthy < 3 ? NodeConditions.Down : NodeConditions.Healthy)],
         [new("n1", "n2", LinkStates.Up, null), new("n2", "n1", LinkStates.Up, 0.6), new("n2", "n3", LinkStates.Up, 0.7), new("n3", "n2", LinkStates.Up, null)],
         [new RegionNodes("local", ["n1", "n2", "n3"])], [new PartitionView(0, "n2")], faultInjection);
 
     /// <summary>One item of each kind, and how many there are.</summary>
     public static ProblemsView Problems(params (string Kind, long Count)[] kinds) => new(
         Now,
-        [.. kinds.Select(each => new HealthProblem(each.Kind, ProblemSeverities.Warning, "x", Now.AddMinutes(-3), each.Count, null, $"The cause of {each.Kind}.", "What to do."))],
+        [.. kinds.Select(each => new HealthProblem(each.Kind, ProblemSeverities.Warning, "x", Now.AddMinutes(-3), each.Count, null, $"The cause of {each.Kind}.", "What to do.").Completed())],
         [.. kinds.Select(each => new ProblemCount(each.Kind, ProblemSeverities.Warning, each.Count))]);
 
     public static LockView Lock(string name, string owner = "worker-1", params string[] waiters) => new(

@@ -9,7 +9,7 @@ internal static class IncidentExamples
     public static AlertView Alert(string kind, string? subject)
     {
         var severity = kind is ProblemKinds.NoQuorum or ProblemKinds.DiskFull ? ProblemSeverities.Critical : ProblemSeverities.Warning;
-        return new($"{kind}-{subject}", kind, AlertStates.Firing, new(kind, severity, subject, Start, 3, null, $"{subject} has {kind}.", "Act."), null);
+        return new($"{kind}-{subject}", kind, AlertStates.Firing, new HealthProblem(kind, severity, subject, Start, 3, null, $"{subject} has {kind}.", "Act.").Completed(), null);
     }
 
     public static IncidentDetails Of(AlertView alert)

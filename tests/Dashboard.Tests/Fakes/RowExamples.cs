@@ -17,6 +17,7 @@ internal static class RowExamples
         new(view.Id, "follower", SystemStates.Ok, "documents", "records", 1, [new(0, view.Sequence, view.Sequence + view.LagOperations)])
         {
             System = SystemView.Own,
+            State = view.State == FollowerStates.CatchingUp ? SystemStates.CatchingUp : SystemStates.Ok,
             Follower = view,
         };
 

@@ -28,7 +28,7 @@ public partial class TextTests
         var problem = new HealthProblem(ProblemKinds.SystemDegraded, "", "cache", default, 1, "a", "English", advice)
         {
             Cause = cause,
-        };
+        }.Completed();
 
         Assert.NotEqual(text.Of(problem with { Cause = null }), text.Of(problem));
         Assert.Equal((Chinese[$"SystemAdvice.{cause}"], advice), (text.AdviceOn(problem), new Text().AdviceOn(problem)));
@@ -40,7 +40,7 @@ public partial class TextTests
     [InlineData(ProblemKinds.Custom, null)]
     public void Advice_ThatAnOperatorWrote_IsNotReplacedByATranslation(string kind, string? cause)
     {
-        var problem = new HealthProblem(kind, "", "cache", default, 1, null, "English", "Call {the} team.") { Cause = cause };
+        var problem = new HealthProblem(kind, "", "cache", default, 1, null, "English", "Call {the} team.") { Cause = cause }.Completed();
 
         Assert.Equal("Call {the} team.", new Text { Language = Text.Chinese }.AdviceOn(problem));
     }

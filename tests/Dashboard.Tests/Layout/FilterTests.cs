@@ -170,7 +170,7 @@ public class FilterTests : ConsoleContext
     }
 
     private static ProblemsView Problems(string kind, string? subject, string severity) =>
-        new(Examples.Now, [new(kind, severity, subject, Examples.Now, 1, null, "It failed.", "")], [new(kind, severity, 1)]);
+        new(Examples.Now, [new HealthProblem(kind, severity, subject, Examples.Now, 1, null, "It failed.", "").Completed()], [new(kind, severity, 1)]);
 
     private IRenderedComponent<MainLayout> Frame(string address)
     {

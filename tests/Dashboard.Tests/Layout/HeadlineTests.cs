@@ -79,7 +79,8 @@ public class HeadlineTests : ConsoleContext
     public void Badge_CountsOnlyTheChosenSystem_AndItsLinkKeepsTheFilter(string? system, string? count)
     {
         var problems = Examples.Problems((ProblemKinds.FollowerAway, 1), (ProblemKinds.ReaderStuck, 3));
-        var readers = ((string[])["shop/a/q", "shop/b/q", "bus/a/q"]).Select(id => problems.Items[1] with { Subject = id });
+        var readers = ((string[])["shop/a/q", "shop/b/q", "bus/a/q"])
+            .Select(id => (problems.Items[1] with { Subject = id }).Completed());
         Feed.Snapshot(Topics.Problems, problems with { Items = [problems.Items[0], .. readers] });
         Live.Start();
 
@@ -155,7 +156,7 @@ public class HeadlineTests : ConsoleContext
     public void CustomRuleOnATaskQueue_ReplacesTheClaim(string path)
     {
         var subject = """deep quorate_task_queue_backlog{task_queue="mail"}""";
-        Feed.Snapshot(Topics.Problems, new ProblemsView(Time.Now, [new(ProblemKinds.Custom, "warning", subject, Time.Now, 9, "9 > 1", "deep", "")], []));
+        Feed.Snapshot(Topics.Problems, new ProblemsView(Time.Now, [new HealthProblem(ProblemKinds.Custom, "warning", subject, Time.Now, 9, "9 > 1", "deep", "").Completed()], []));
         Live.Start();
         Navigate(path);
         Assert.True(SpinWait.SpinUntil(() => Live.Freshness(Topics.Problems).Kind == FreshnessKind.Live, Patience));

@@ -54,8 +54,8 @@ public class ActionWordsTests
             ProblemKinds.SystemDegraded, "critical", "cache/writes", default, 1, "a:1", "cache rejects writes.", "")
         {
             Cause = SystemCauses.OutOfMemory,
-        };
-        var item = CodedMessage.Of("alert.fired", full)
+        }.Completed();
+        var item = AlertMessages.Of("alert.fired", full)
             .ToEvent(default, "system.alert.fired", full.Severity, full.Subject, full.Kind);
 
         Assert.Equal("cache：Redis 已达到 maxmemory，拒绝写入。", Chinese.Details(item));

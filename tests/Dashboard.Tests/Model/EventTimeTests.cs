@@ -28,7 +28,7 @@ public class EventTimeTests
     {
         var problem = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail").Problem;
         var measuredAt = new DateTimeOffset(2026, 3, 1, 20, 1, 0, TimeSpan.FromHours(8));
-        var item = CodedMessage.Of("alert.fired", problem).Measured(measuredAt, measuredAt.AddMinutes(-1))
+        var item = AlertMessages.Of("alert.fired", problem).Measured(measuredAt, measuredAt.AddMinutes(-1))
             .ToEvent(default, "system.alert.fired", problem.Severity, problem.Subject);
 
         Assert.EndsWith(" Measured at 2026-03-01 12:01:00 UTC.", new Text().Details(item));

@@ -43,7 +43,7 @@ public class FactWordsTests
             Severity = RowSeverities.Warning,
             Problems = [ProblemKinds.QueueUnattended],
         },
-        new SystemLag("us", "region", SystemStates.Stopped, "eu", "records", 0, []) { System = SystemView.Own },
+        new SystemLag("us", "region", SystemStates.Disconnected, "eu", "records", 0, []) { System = SystemView.Own },
         Billing with { State = SystemStates.Unknown },
         new SystemConflict("mymaster", "two_primaries", SystemStates.Conflict, ["a", "b"]) { System = "cache" },
     ];
@@ -78,19 +78,18 @@ public class FactWordsTests
     [Fact]
     public void Lock_WhoseAlertIsOnlyPending_IsContended()
     {
-        var row = Stuck(1) with { Severity = RowSeverities.Info };
+        var row = Stuck(1) with { State = SystemStates.Contended, Severity = RowSeverities.Info };
 
         Assert.Equal("contended", RowWords.Of(row, English, default));
         Assert.False(FactWords.IsNotable(row));
     }
 
     private static SystemMember Node(string name, string condition) =>
-        new(name,
-            "follower", NodeConditions.StateOf(condition, true), "") { System = SystemView.Own, Condition = condition };
+        new(name, "follower", NodeConditions.StateOf(condition), "") { System = SystemView.Own };
 
     private static SystemLock Stuck(int waiters) => SystemLock.Of("report", "lock", ["r1"], waiters, null) with
     {
-        State = waiters == 0 ? SystemStates.Alerting : SystemStates.Contended,
+        State = SystemStates.Stuck,
         Severity = RowSeverities.Warning,
         Problems = [ProblemKinds.LockAwaited],
     };

@@ -74,9 +74,9 @@ public class FailureWordsTests
     }
 
     private static HealthProblem Failed(string queue, RecentFailures? failures) =>
-        new(ProblemKinds.JobsFailed, ProblemSeverities.Warning, $"jobs/{queue}", Now.AddDays(-1), 90, null, "", "")
+        new HealthProblem(ProblemKinds.JobsFailed, ProblemSeverities.Warning, $"jobs/{queue}", Now.AddDays(-1), 90, null, "", "")
         {
             Failures = failures,
             IncidentId = queue,
-        };
+        }.Completed();
 }

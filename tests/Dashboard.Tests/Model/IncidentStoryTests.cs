@@ -44,7 +44,7 @@ public class IncidentStoryTests
 
     private static IncidentEntry Entry(string code, int second) => new(
         IncidentEntryKinds.Alert, IncidentRelations.Incident, SystemView.Own, null,
-        CodedMessage.Of(code, Alert.Problem).ToEvent(At(second), $"system.{code}", "info", "mail", Alert.Rule));
+        AlertMessages.Of(code, Alert.Problem).ToEvent(At(second), $"system.{code}", "info", "mail", Alert.Rule));
 
     private static List<string> StoryOf(IncidentDetails details, params IncidentEntry[] entries) =>
         IncidentStory.Of(details, new(At(0), At(100), entries, false, false, null), new Text())

@@ -24,7 +24,7 @@ public class OverrideProposalTests
     public void Proposal_IsAboveWhatWasSeen(string kind, int lasted, double? highest, double? threshold, int? seconds)
     {
         var end = Now.AddHours(-1);
-        var problem = new HealthProblem(kind, "warning", "cache/mail", end.AddSeconds(-lasted), 40, null, "", "");
+        var problem = new HealthProblem(kind, "warning", "cache/mail", end.AddSeconds(-lasted), 40, null, "", "").Completed();
 
         var request = OverrideProposal.Of([new("id", kind, AlertStates.Resolved, problem, null, end)], highest, Now).Request;
 

@@ -17,6 +17,7 @@ public class ProblemValueTests
             Value = 1172,
             Message = $"'senders' in jobs has stopped and {count} records behind 'mail'.",
         };
+        problem = problem.Completed();
 
         var facts = new Text().Facts(problem.AsGroup());
         var translated = new Text { Language = Text.Chinese }.Of(problem);

@@ -38,7 +38,7 @@ public class QuorumPreflightTests
     [Fact]
     public void Of_StartingTheStopped_RestoresTolerance()
     {
-        var result = QuorumPreflight.Of(Examples.Cluster(healthy: 2), Examples.Node("n3", health: NodeHealths.Stopped), FaultActions.Start);
+        var result = QuorumPreflight.Of(Examples.Cluster(healthy: 2), Examples.Node("n3", health: NodeConditions.Down), FaultActions.Start);
 
         Assert.Equal((3, 1, Severity.Healthy), (result.HealthyAfter, result.Survives, result.Severity));
     }
@@ -46,7 +46,7 @@ public class QuorumPreflightTests
     [Fact]
     public void Of_StoppingWhatDoesNotCount_ChangesNothing()
     {
-        var cutOff = QuorumPreflight.Of(Examples.Cluster(healthy: 2), Examples.Node("n3", health: NodeHealths.Isolated), FaultActions.Stop);
+        var cutOff = QuorumPreflight.Of(Examples.Cluster(healthy: 2), Examples.Node("n3", health: NodeConditions.Partitioned), FaultActions.Stop);
         var learner = QuorumPreflight.Of(Examples.Cluster(), Examples.Node("n4", NodeRoles.Learner, voter: false), FaultActions.Stop);
 
         Assert.False(cutOff.AffectsQuorum);
@@ -65,7 +65,7 @@ public class QuorumPreflightTests
     {
         var nodes = Enumerable.Range(1, voters)
             .Select(number =>
-                Examples.Node($"n{number}", health: number <= healthy ? NodeHealths.Healthy : NodeHealths.Stopped));
+                Examples.Node($"n{number}", health: number <= healthy ? NodeConditions.Healthy : NodeConditions.Down));
         var cluster =
             Examples.Cluster() with { Leader = "n1", Voters = voters, HealthyVoters = healthy, Nodes = [.. nodes] };
         var result = QuorumPreflight.Of(cluster, Examples.Node("n1"), FaultActions.Stop);

@@ -62,7 +62,7 @@ public class QuorumSentenceTests
     public void Of_LearnerBehind_WarnsThoughAllVotersAreHealthy()
     {
         var cluster = Examples.Cluster();
-        var withLearner = cluster with { Nodes = [.. cluster.Nodes, Examples.Node("n4", NodeRoles.Learner, NodeHealths.Lagging, voter: false)] };
+        var withLearner = cluster with { Nodes = [.. cluster.Nodes, Examples.Node("n4", NodeRoles.Learner, NodeConditions.CatchingUp, voter: false)] };
 
         Assert.Equal(Severity.Warning, QuorumSentence.Of(withLearner, _text, _clock).Severity);
     }
@@ -79,7 +79,11 @@ public class QuorumSentenceTests
     private static Topology LeftAlone()
     {
         var cluster = Examples.Cluster(healthy: 0, quorum: false);
-        return cluster with { Nodes = [.. cluster.Nodes.Select(node => node with { Health = node.Id == "n1" ? NodeHealths.Isolated : NodeHealths.Stopped })] };
+        return cluster with { Nodes = [.. cluster.Nodes.Select(node => node with
+        {
+            Condition = node.Id == "n1" ? NodeConditions.Partitioned : NodeConditions.Down,
+            IsStopped = node.Id != "n1",
+        })] };
     }
 
     [Fact]

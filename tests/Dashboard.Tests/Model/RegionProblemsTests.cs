@@ -22,7 +22,7 @@ public class RegionProblemsTests
     [Fact]
     public void Join_NothingKnown_IsNothing() => Assert.Null(RegionProblems.Join([("eu", null)]));
 
-    private static HealthProblem Problem(string kind, string severity, string? subject) => new(kind, severity, subject, Examples.Now, null, null, "", "");
+    private static HealthProblem Problem(string kind, string severity, string? subject) => new HealthProblem(kind, severity, subject, Examples.Now, null, null, "", "").Completed();
 
     private static ProblemsView View(params HealthProblem[] items) => new(Examples.Now, items, [.. items.Select(item => new ProblemCount(item.Kind, item.Severity, 1))]);
 }

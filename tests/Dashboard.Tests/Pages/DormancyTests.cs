@@ -15,7 +15,8 @@ public class DormancyTests : ConsoleContext
     private static readonly SystemLag Abandoned = Billing with
     {
         Name = "legacy",
-        State = SystemStates.Stopped,
+        State = SystemStates.Dormant,
+        LastState = SystemStates.Stopped,
         Severity = RowSeverities.Healthy,
         Parts = [new(0, 1, 9)],
         Dormant = new(SettableClock.Start.AddDays(-3), [ProblemKinds.ReaderStuck]),

@@ -76,7 +76,7 @@ public class FirstScreenTests : ConsoleContext
     [Fact]
     public void StoppedNode_CanBeStartedInTheSamePlace_AlsoOnceTheClusterHasData()
     {
-        var stopped = Cluster.Nodes[0] with { Health = NodeHealths.Stopped };
+        var stopped = Cluster.Nodes[0] with { Condition = NodeConditions.Down, IsStopped = true };
 
         var page = Show(New with { IsNew = false }, Cluster with { Nodes = [stopped, .. Cluster.Nodes.Skip(1)] });
 

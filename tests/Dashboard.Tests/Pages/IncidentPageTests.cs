@@ -284,6 +284,7 @@ public class IncidentPageTests : ConsoleContext
     public void CustomAlert_TakesNoComparisonFromALabel()
     {
         var problem = IncidentExamples.Alert(ProblemKinds.Custom, """deep quorate_queue_messages{queue="a\"} < 7 {0}"}""").Problem with { Detail = "5 > 0" };
+        problem = problem.Completed();
 
         Assert.Matches("""\(a"} < 7 \{0}\)当前为 5.*> 0.*deep""", new Text { Language = Text.Chinese }.Of(problem));
         Assert.Equal("""quorate/a"} < 7 {0}""", RepairTarget.Of(problem)?.Id);

@@ -19,7 +19,7 @@ public partial class IncidentRepairTests
         var wave = new RecentFailures(Examples.Now, HasStopped: false) { NewSince = began };
         alert = alert with
         {
-            Problem = alert.Problem with { Detail = state, Value = 120, Failures = wave },
+            Problem = (alert.Problem with { Detail = state, Value = 120, Failures = wave }).Completed(),
             Errors = [new("HTTP <*>", 120) { Example = "HTTP 503", ExampleJob = "7" }],
         };
 

@@ -121,7 +121,7 @@ public partial class IncidentRepairTests : ConsoleContext
     {
         var alert = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail");
         var wave = new RecentFailures(Examples.Now, HasStopped: false) { NewSince = hasStart ? Examples.Now : null };
-        alert = alert with { Problem = alert.Problem with { Detail = state, Failures = wave } };
+        alert = alert with { Problem = (alert.Problem with { Detail = state, Failures = wave }).Completed() };
 
         string[] links = [AffectedObject.Of([alert])[0].Address, ProblemPlaces.AddressOf(alert.Problem)];
 
@@ -134,24 +134,6 @@ public partial class IncidentRepairTests : ConsoleContext
     public void Link_OfAnIncident_NamesItsObjectExactly(string kind, string expected) =>
         Assert.Equal(expected, AffectedObject.Of([IncidentExamples.Alert(kind, "carts")])[0].Address);
 
-    [Theory]
-    [InlineData(0L, null, "failing jobs")]
-    [InlineData(null, null, "failing jobs")]
-    [InlineData(5L, -60, "failing jobs")]
-    [InlineData(5L, 0, "failed jobs")]
-    public void Row_CallsJobsFailed_OnlyIfItsWaveHasFailedJobs(long? failed, int? lastFailedMinutes, string word)
-    {
-        var lastFailedAt = Examples.Now + (TimeSpan.FromMinutes(1) * lastFailedMinutes);
-        var row = new SystemQueue("bull:mail", JobLibraries.BullMq, SystemStates.Alerting, 0, null)
-        {
-            Jobs = new(JobLibraries.BullMq, "mail", 0, 9, 0, failed, false, 1) { LastFailedAt = lastFailedAt },
-            Problems = [ProblemKinds.JobsFailed],
-            Failures = new(Examples.Now, HasStopped: false) { NewSince = Examples.Now.AddMinutes(-2), NewCount = 5 },
-        };
-
-        Assert.Contains(word, RowWords.Of(row, new Dashboard.Resources.Text(), Examples.Now), StringComparison.Ordinal);
-    }
-
     [Fact]
     public void Title_OfJobsThatWaitLongForARetry_DoesNotCallThemFailed()
     {
@@ -161,7 +143,7 @@ public partial class IncidentRepairTests : ConsoleContext
             Failures = new(DateTimeOffset.UnixEpoch, HasStopped: false),
         };
 
-        Assert.EndsWith("bull:mail has failing jobs", new Dashboard.Resources.Text().ShortTitle(problem, false));
+        Assert.EndsWith("bull:mail has failing jobs", new Dashboard.Resources.Text().ShortTitle(problem.Completed(), false));
     }
 
     /// <summary>The times are minutes from now.</summary>
@@ -177,8 +159,9 @@ public partial class IncidentRepairTests : ConsoleContext
         var failures = new RecentFailures(Examples.Now, HasStopped: false);
         alert = alert with
         {
-            Problem = alert.Problem with { Detail = state, Failures = failures with { NewSince = At(since) } },
-            Peak = new(Examples.Now, 9, peakState, "") { Failures = failures with { NewSince = At(peakSince) } },
+            Problem = (alert.Problem with { Detail = state, Failures = failures with { NewSince = At(since) } }).Completed(),
+            Peak = new AlertPeak(Examples.Now, 9, peakState, "") { Failures = failures with { NewSince = At(peakSince) } }
+                .Completed(alert.Problem),
         };
 
         Assert.Equal(At(expected), AffectedObject.Of([alert])[0].WaveSince);

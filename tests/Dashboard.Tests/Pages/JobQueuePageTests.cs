@@ -333,7 +333,7 @@ public partial class JobQueuePageTests : ConsoleContext
     [InlineData(ProblemKinds.JobsUnattended, "ready")]
     public void Problem_LinksToTheJobsThatItConcerns(string kind, string state) => Assert.Equal(
         $"/queues/jobs?system=shop&queue=rq%3Aa%2Fb%26c&view={state}",
-        ProblemPlaces.AddressOf(new HealthProblem(kind, "warning", "shop/rq:a/b&c", Now, 1, null, "", "")));
+        ProblemPlaces.AddressOf(new HealthProblem(kind, "warning", "shop/rq:a/b&c", Now, 1, null, "", "").Completed()));
 
     private static SystemQueue RowOf(JobQueueView jobs) => new(Queue, jobs.Library, SystemStates.Ok, jobs.Ready, null) { System = "shop", Jobs = jobs };
 

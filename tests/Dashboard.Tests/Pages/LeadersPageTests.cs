@@ -44,13 +44,13 @@ public class LeadersPageTests : ConsoleContext
     {
         const string Sentence = "e1 in config is not reachable from this gateway";
         _log = SystemLeader.Of("log", "raft", "e2", ["e2", "e3"], 3) with { System = "config", Severity = RowSeverities.Warning };
-        var member = new SystemMember("e1", NodeRoles.Follower, SystemStates.Unreachable, "e1:2379")
+        var member = new SystemMember("e1", NodeRoles.Follower, SystemStates.NotReachable, "e1:2379")
         {
-            System = "config", Severity = RowSeverities.Warning, Condition = NodeConditions.NotReachable,
+            System = "config", Severity = RowSeverities.Warning,
         };
-        var lag = new SystemLag("e1", NodeRoles.Follower, SystemStates.Unknown, "log", "records", null, [])
+        var lag = new SystemLag("e1", NodeRoles.Follower, SystemStates.NotReachable, "log", "records", null, [])
         {
-            System = "config", Condition = NodeConditions.NotReachable,
+            System = "config",
         };
         var etcd = KafkaExamples.Kafka() with
         {

@@ -110,5 +110,5 @@ public class LedgerPageTests : ConsoleContext
 
     [Fact]
     public void LowAccountProblem_LeadsToTheAccount() => Assert.Equal(
-        "/ledger/detail?account=a%2Fb", ProblemPlaces.AddressOf(new(ProblemKinds.LedgerAccountLow, "", "a/b", default, null, null, "", "")));
+        "/ledger/detail?account=a%2Fb", ProblemPlaces.AddressOf(new HealthProblem(ProblemKinds.LedgerAccountLow, "", "a/b", default, null, null, "", "").Completed()));
 }

@@ -36,7 +36,7 @@ public class OpenIncidentListTests : ConsoleContext
     public void Row_HasItsKeyFactAndItsChannels_ButNoRuleId()
     {
         var stuck = Alert(ProblemKinds.LockAwaited, "report");
-        var row = Row(stuck with { Problem = stuck.Problem with { Detail = "worker-1" } });
+        var row = Row(stuck with { Problem = (stuck.Problem with { Detail = "worker-1" }).Completed() });
 
         var page = Show(Listed(row with { SentTo = ["chat", "hook"], IsUndetected = true }));
 

@@ -274,7 +274,7 @@ public class OverviewBoardTests : ConsoleContext
 
     private ProblemGroupView Group(string kind) => new(
         kind, ProblemSeverities.Warning, Time.Now, "", 1,
-        [new(kind, ProblemSeverities.Warning, "x", Time.Now, 7, null, kind, "") { Region = "us" }], 0, [], []);
+        [new HealthProblem(kind, ProblemSeverities.Warning, "x", Time.Now, 7, null, kind, "") { Region = "us" }.Completed()], 0, [], []);
 
     private IRenderedComponent<OverviewPage> Show(OverviewView view, string address = "/")
     {

@@ -30,7 +30,8 @@ public class QueuesPageTests : ConsoleContext
     public void Row_OfAnAttachedSystem_ShowsTheGatewaysTrend(double? growth, double? left, string words, string state)
     {
         var trend = new RowTrend(growth, left, null, null) { History = new(Examples.Now, 30, [1, null, 3, 4], []) };
-        Gateway.Rows<SystemQueue>(() => [new("mail", "list", SystemStates.Ok, 9, null) { System = "r", Trend = trend }]);
+        var projected = state.Replace("healthy", SystemStates.Ok);
+        Gateway.Rows<SystemQueue>(() => [new("mail", "list", projected, 9, null) { System = "r", Trend = trend }]);
 
         var page = Open<QueuesPage>("/queues");
 

@@ -79,7 +79,7 @@ public class ReadabilityTests : ConsoleContext
     {
         const string Subject = """mail quorate_queue_messages{queue="a b",state="ready"}""";
 
-        var words = Chinese.Of(new HealthProblem(ProblemKinds.Custom, "", Subject, default, 5, "5 > 0", "English", ""));
+        var words = Chinese.Of(new HealthProblem(ProblemKinds.Custom, "", Subject, default, 5, "5 > 0", "English", "").Completed());
 
         Assert.Matches(@"^\p{IsCJKUnifiedIdeographs}.*\(a b, ready\)当前为 5.*> 0.*mail", words);
     }
@@ -95,6 +95,6 @@ public class ReadabilityTests : ConsoleContext
     {
         var text = new Text { Language = language };
 
-        Assert.All(["SystemState.unreachable", "Blobs.away"], key => Assert.Equal(text["Condition.down"], text[key]));
+        Assert.All(["SystemState.down", "Blobs.away"], key => Assert.Equal(text["Condition.down"], text[key]));
     }
 }

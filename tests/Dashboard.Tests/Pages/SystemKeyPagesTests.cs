@@ -161,12 +161,12 @@ public class SystemKeyPagesTests : ConsoleContext
     {
         var id = $"{Now.AddMinutes(-3).ToUnixTimeMilliseconds()}-0";
         var group = new SystemLag("g", "group", SystemStates.Stopped, "mails", "records", 0, [new(0, 2, 9)]) { System = "shop" };
-        var alert = new HealthProblem(ProblemKinds.ReaderStuck, ProblemSeverities.Warning, group.Id, Now, 7, null, "It has stopped.", "");
+        var alert = new HealthProblem(ProblemKinds.ReaderStuck, ProblemSeverities.Warning, group.Id, Now, 7, null, "It has stopped.", "").Completed();
         Gateway.Answer("GET", Routes.OfSystem("shop", "streams", "mails"), new SystemStreamView("mails", 9, id, id, 1, [new("g", 0, 0, id, 7)]));
         Gateway.Rows<SystemQueue>(() => [new("mails", "stream", SystemStates.Ok, 9, null) { System = "shop" }]);
         Gateway.Rows<SystemLag>(() => [group, group with { Name = "other", Reads = "mails-2" }]);
         Attach("redis");
-        Feed.Snapshot(Topics.Problems, new ProblemsView(Now, [alert, alert with { Subject = "shop/other/mails-2" }], []));
+        Feed.Snapshot(Topics.Problems, new ProblemsView(Now, [alert, (alert with { Subject = "shop/other/mails-2" }).Completed()], []));
 
         var page = Open<StreamPage>("/systems/stream?system=shop&stream=mails");
 

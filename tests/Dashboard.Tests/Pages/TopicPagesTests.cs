@@ -32,11 +32,10 @@ public class TopicPagesTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(SystemStates.Slow, 2.0, "behind")]
-    [InlineData(SystemStates.Slow, 0.0, "behind")]
-    [InlineData(SystemStates.CatchingUp, null, "behind")]
+    [InlineData(SystemStates.Slow, 2.0, "slow")]
+    [InlineData(SystemStates.Behind, null, "behind")]
     [InlineData(SystemStates.CatchingUp, -2.0, "catching up")]
-    public void Group_ThatIsBehind_IsCatchingUp_OnlyIfItsLagShrinks(string state, double? growth, string word)
+    public void Group_ThatIsBehind_HasTheWordOfItsState(string state, double? growth, string word)
     {
         var page = ShowGroup(Lag(state) with { Trend = new(growth, null, null, null) });
 

@@ -74,8 +74,8 @@ public class MessageTests
     [Fact]
     public void Alert_IsTranslatedLikeItsProblem()
     {
-        var problem = new HealthProblem(ProblemKinds.DeadLetters, "warning", "mail", default, 2890, null, "mail has dead letters.", "");
-        var item = Event(CodedMessage.Of("alert.resolved", problem));
+        var problem = new HealthProblem(ProblemKinds.DeadLetters, "warning", "mail", default, 2890, null, "mail has dead letters.", "").Completed();
+        var item = Event(AlertMessages.Of("alert.resolved", problem)) with { Subject = problem.Subject };
 
         Assert.Equal(("Resolved: mail has dead letters.", $"已恢复：{Chinese.Of(problem)}"), (English.Details(item), Chinese.Details(item)));
     }

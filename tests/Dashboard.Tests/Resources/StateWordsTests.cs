@@ -64,7 +64,7 @@ public class StateWordsTests
         var problem = new HealthProblem(ProblemKinds.ReaderStuck, "warning", "bus/a/b", default, 1, detail, "", "")
         {
             Cause = cause,
-        };
+        }.Completed();
 
         Assert.All(
             [new Text(), Chinese],
@@ -76,8 +76,8 @@ public class StateWordsTests
     {
         var row = new OverviewRow("q", "q", "queue", SystemView.Own, null, "ok", "healthy", null, 0, null, null);
 
-        Assert.Equal("已暂停", Chinese.StateOf(row with { Word = "paused" }));
-        Assert.Equal("健康", Chinese.StateOf(row));
+        Assert.Equal("已暂停", Chinese.StateOf(SystemFacets.Queues, row with { State = SystemStates.Paused }));
+        Assert.Equal("健康", Chinese.StateOf(SystemFacets.Queues, row));
     }
 
     [Fact]

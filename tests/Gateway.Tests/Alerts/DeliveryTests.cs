@@ -127,7 +127,7 @@ public sealed class DeliveryTests
     {
         using var receiver = new Receiver();
         var now = DateTimeOffset.UtcNow;
-        var problem = new HealthProblem(ProblemKinds.SystemAway, ProblemSeverities.Critical, "shop", now, null, "Refused @all", "shop is unreachable.", "");
+        var problem = new HealthProblem(ProblemKinds.SystemAway, ProblemSeverities.Critical, "shop", now, null, "Refused @all", "shop is unreachable.", "").Completed();
 
         await Channel($"{kind} {receiver.Address}").SendAsync(
             new Notification([new("1", problem.Kind, AlertStates.Firing, problem, null)], problem.Message, [], "Check it.", null),
@@ -184,7 +184,7 @@ public sealed class DeliveryTests
     private static async Task<AlertChannelView> SendAsync(string line)
     {
         var (channel, now) = (Channel(line), DateTimeOffset.UtcNow);
-        var problem = new HealthProblem(ProblemKinds.DeadLetters, ProblemSeverities.Warning, "q", now, 1, null, Hostile, Hostile);
+        var problem = new HealthProblem(ProblemKinds.DeadLetters, ProblemSeverities.Warning, "q", now, 1, null, Hostile, Hostile).Completed();
         var alert = new AlertView("1", problem.Kind, AlertStates.Firing, problem, null) { Runbook = Link };
         await channel.SendAsync(new Notification([alert], Hostile, [], Hostile, Link), new StoppedClock(now), default);
         return channel.View;

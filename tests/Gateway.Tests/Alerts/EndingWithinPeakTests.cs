@@ -10,7 +10,7 @@ public sealed class EndingWithinPeakTests
     [InlineData(ProblemKinds.ReaderBehind, 1031, "Counted.")]
     public void Ending_HasNoCountAboveAPeakOfTheSameUnit(string kind, int behind, string message)
     {
-        var problem = new HealthProblem(kind, ProblemSeverities.Warning, "jobs/g/s", default, 5, null, "Wrong.", "");
+        var problem = new HealthProblem(kind, ProblemSeverities.Warning, "jobs/g/s", default, 5, null, "Wrong.", "").Completed();
         var alert = new AlertView("a", kind, AlertStates.Firing, problem, null)
         {
             Peak = new(DateTimeOffset.UnixEpoch, 1010, null, "Wrong."),

@@ -23,11 +23,11 @@ public sealed class ErrorTextTests
         var origin = new AlertOrigin(Options.Create(new GatewayOptions()), new ConfigurationBuilder().Build(), services);
         var at = DateTimeOffset.UnixEpoch;
         var problem = new HealthProblem(
-            ProblemKinds.SystemAway, ProblemSeverities.Critical, "shop", at, null, Error, "shop is unreachable.", "Act.");
+            ProblemKinds.SystemAway, ProblemSeverities.Critical, "shop", at, null, Error, "shop is unreachable.", "Act.").Completed();
         var alert = new AlertView("a", problem.Kind, state, problem, null)
         {
             IncidentId = "1",
-            Peak = new(at, 1, Error, problem.Message),
+            Peak = new AlertPeak(at, 1, Error, problem.Message).Completed(problem),
         };
 
         var notification = GroupedNotification.Compose(

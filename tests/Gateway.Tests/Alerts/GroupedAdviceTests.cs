@@ -66,7 +66,7 @@ public sealed class GroupedAdviceTests
 
     private static AlertView Alert(string rule, string kind, string subject, string advice)
     {
-        var problem = new HealthProblem(kind, ProblemSeverities.Warning, $"{rule} {subject}", default, 1, null, "Wrong.", advice);
+        var problem = new HealthProblem(kind, ProblemSeverities.Warning, $"{rule} {subject}", default, 1, null, "Wrong.", advice).Completed();
         return new AlertView($"{rule}-{subject}", rule, AlertStates.Firing, problem, null) { IncidentId = "1" };
     }
 

@@ -92,7 +92,7 @@ public sealed class PagerDutyTests : IDisposable
         var problem = new HealthProblem(ProblemKinds.DeadLetters, ProblemSeverities.Warning, "mail", Now, 1, null, Message, "")
         {
             Region = "eu",
-        };
+        }.Completed();
         var group = new AlertGroup("key", Message, problem, 1, [])
         {
             IncidentId = incident,

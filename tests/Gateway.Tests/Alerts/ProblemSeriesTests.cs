@@ -45,7 +45,7 @@ public sealed class ProblemSeriesTests
         kind => $"https://example.org/runbook#{kind}");
 
     internal static HealthProblem Problem(string kind, string? subject) =>
-        new(kind, "warning", subject, default, null, null, "", "");
+        new HealthProblem(kind, "warning", subject, default, null, null, "", "").Completed();
 
     private static List<string> Read(IEnumerable<HealthProblem> problems, string grants) =>
     [

@@ -98,7 +98,7 @@ public sealed class RetryAfterAndOAuthTests
 
     private static Task<bool> SendAsync(AlertChannel channel, DateTimeOffset now)
     {
-        var problem = new HealthProblem(ProblemKinds.DeadLetters, ProblemSeverities.Warning, "q", now, 1, null, "message", "advice");
+        var problem = new HealthProblem(ProblemKinds.DeadLetters, ProblemSeverities.Warning, "q", now, 1, null, "message", "advice").Completed();
         var notification = new Notification(
             [new("1", problem.Kind, AlertStates.Firing, problem, null)], "title", [], "advice", null);
         return channel.SendAsync(notification, new StoppedClock(now), default);

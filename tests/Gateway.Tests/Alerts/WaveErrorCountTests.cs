@@ -23,7 +23,7 @@ public sealed class WaveErrorCountTests
             ProblemKinds.JobsFailed, ProblemSeverities.Warning, "jobs/mail", at, 100, null, "Wrong.", "Act.")
         {
             Failures = new(at, HasStopped: false) { NewSince = at, NewCount = newCount },
-        };
+        }.Completed();
         var alert = new AlertView("a", ProblemKinds.JobsFailed, AlertStates.Firing, problem, null)
         {
             IncidentId = "1",

@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Audit;
 public sealed class CsvColumnsTests(GuardedFixture gateways) : IDisposable
 {
     private const string AuditColumns =
-        "id,at,account,credential,level,operationId,resource,parts,result,revision,region,reason,address,trace,count,previousRevision,deleted";
+        "id,at,account,credential,level,operationId,resource,parts,result,revision,region,reason,address,trace,count,previousRevision,member,deleted";
 
     private readonly HttpClient _http = new()
     {

@@ -113,7 +113,7 @@ public sealed class MembersTests
 
     private static async Task<bool> IsHealthyAsync(ClusterFixture gateway, string id) =>
         (await gateway.Api.GetAsync(Routes.Cluster)).Ok()["nodes"].EnumerateArray()
-            .Any(node => node.GetProperty("id").GetString() == id && node.GetProperty("health").GetString() == NodeHealths.Healthy && node.GetProperty("voter").GetBoolean());
+            .Any(node => node.GetProperty("id").GetString() == id && node.GetProperty("condition").GetString() == NodeConditions.Healthy && node.GetProperty("voter").GetBoolean());
 
     /// <summary>A link to a node that never answers.</summary>
     private sealed class FakeLink(string id) : INodeLink

@@ -13,7 +13,7 @@ public sealed class TopologyPaceTests
         var published = Enumerable.Range(0, 12).Where(tick => _pace.Admits(At(tick, index: tick))).ToList();
 
         Assert.Equal([0, 5, 10], published);
-        Assert.True(_pace.Admits(At(12, index: 12, NodeHealths.Stopped)));
+        Assert.True(_pace.Admits(At(12, index: 12, NodeConditions.Down)));
     }
 
     [Fact]
@@ -25,10 +25,10 @@ public sealed class TopologyPaceTests
         Assert.True(_pace.Admits(At(11, index: 2)));
     }
 
-    private static Topology At(int tick, long index, string health = NodeHealths.Healthy)
+    private static Topology At(int tick, long index, string health = NodeConditions.Healthy)
     {
         var now = DateTimeOffset.UnixEpoch.AddMilliseconds(tick * 100);
-        var topology = InjectedFaults.TopologyOf(now, id => (id == "n3" ? health : NodeHealths.Healthy, false));
+        var topology = StagedFaults.TopologyOf(now, id => (id == "n3" ? health : NodeConditions.Healthy, false));
         return topology with { Nodes = [.. topology.Nodes.Select(node => node with { CommitIndex = index })] };
     }
 }

@@ -20,7 +20,7 @@ public sealed class LogFormatTests
         await gateway.RestartAsync("--Cluster:Format=11");
         Assert.Equal(
             "The log format is 11 and cannot be raised to 12. This gateway holds it with --format 11 (Cluster:Format).",
-            Assert.Single(await ProblemsAtAsync(11)).Message);
+            Assert.Single(await ProblemsAtAsync(11)).Sentence(ProblemKinds.FormatOld));
 
         await gateway.RestartAsync();
         Assert.Empty(await ProblemsAtAsync(FormatTable.Newest));

@@ -23,7 +23,7 @@ internal static class StoredFacts
     {
         if (recorded is JsonObject members && today is JsonObject current)
         {
-            return members.SelectMany(member => Lost($"{path} / {member.Key}", member.Key, member.Value, current));
+            return Renamed(members).SelectMany(member => Lost($"{path} / {member.Key}", member.Key, member.Value, current));
         }
 
         if (recorded is JsonArray items && today is JsonArray others && items.Count == others.Count)
@@ -47,6 +47,21 @@ internal static class StoredFacts
         }
 
         return ValuesIn(recorded).Except(ValuesIn(today)).Select(missing => $"{path}: {missing} is missing");
+    }
+
+    /// <summary>Applies the upgrade steps of the changelog that replace one value by another.</summary>
+    private static JsonObject Renamed(JsonObject recorded)
+    {
+        var members = recorded.DeepClone().AsObject();
+        if (members["cause"] is JsonValue cause && FirstStoredForm.Kinds.ContainsKey($"{cause}"))
+        {
+            members["kind"] = $"{cause}";
+            members.Remove("cause");
+        }
+
+        // Every rule now behaves as those with this member did.
+        members.Remove("keepsGrace");
+        return members;
     }
 
     /// <summary>For example, a name has become an object that contains the name.</summary>

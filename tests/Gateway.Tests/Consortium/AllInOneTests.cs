@@ -51,7 +51,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         await HealthyAsync();
         Assert.Equal("stopped", (await Client.ActOnNodeAsync("m1", FaultActions.Stop)).State);
         await Client.PutKeyAsync("without-m1", One);
-        await Eventually.HoldsAsync(async () => await Client.GetClusterAsync() is { FaultTolerance: 0, Leader: not "m1", Nodes: [{ Health: "stopped" }, ..] });
+        await Eventually.HoldsAsync(async () => await Client.GetClusterAsync() is { FaultTolerance: 0, Leader: not "m1", Nodes: [{ IsStopped: true }, ..] });
 
         cluster.Gateway.UseProductionTimeout();
         await Client.ActOnNodeAsync("m3", FaultActions.Stop);
@@ -93,7 +93,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         Assert.Equal((MotionKinds.Admit, 2, "a new partner", Key), (shown.Kind, shown.Missing, shown.Reason, shown.Change.GetProperty("key").GetString()));
         Assert.Equal(new MotionResponse(opened.Id, MotionStatuses.Pending, 1), await client.VoteOnMotionAsync(opened.Id, new(Member: "m2")));
         Assert.Equal(MotionStatuses.Passed, (await client.VoteOnMotionAsync(opened.Id, new(Member: "m3"))).Status);
-        await Eventually.HoldsAsync(async () => (await client.GetClusterAsync()).Nodes is [_, _, _, _, { Id: "m5", Health: NodeHealths.Unreachable }]);
+        await Eventually.HoldsAsync(async () => (await client.GetClusterAsync()).Nodes is [_, _, _, _, { Id: "m5", IsSilent: true }]);
 
         await PassAsync(client, new(Update: new("m5", Key: $"{replacement.Id}")), "m1", "m2", "m3", "m4");
         await Eventually.HoldsAsync(async () => (await client.GetConsortiumAsync()).Members[^1].Key == $"{replacement.Id}");

@@ -197,7 +197,10 @@ public sealed class EvaluationTests
         SystemRow[] conflicts =
             [new SystemConflict("shop", "two_primaries", SystemStates.Conflict, ["a:1", "b:1"]), new SystemConflict("c:1", "two_owners", "conflict", ["c:1"])];
 
-        Assert.Equal([true, true, false, true], RegionEvaluator.WithConflicts(rows, conflicts).Select(row => RowSeverities.IsTroubled(row.Severity)));
+        var system = new SystemPicture(null!, rows.Concat(conflicts).ToLookup(row => SystemFacets.Of(row.GetType())));
+        var projected = rows.Select(row => RowProjector.Project(row, [], isCurrent: true, system));
+
+        Assert.Equal([true, true, false, true], projected.Select(row => RowSeverities.IsTroubled(row.Severity)));
 
         static SystemMember Server(string address) => new(address, "primary", SystemStates.Ok, address);
     }
@@ -228,7 +231,7 @@ public sealed class EvaluationTests
     [InlineData("quorate_keys", null, null)]
     public void CustomRule_MarksTheRowThatItsSeriesNames(string series, string? facet, string? row)
     {
-        var target = ProblemTarget.Parse(ProblemKinds.Custom, $"rule {series}");
+        var target = ProblemTarget.OfSubject(ProblemKinds.Custom, $"rule {series}");
 
         Assert.Equal((facet, row), (target.Facet, target.Row));
     }

@@ -55,7 +55,7 @@ public sealed class FollowerRowTests
         Assert.Equal(["quorate_node_lag_entries", "quorate_node_lag_seconds"], series.Order(StringComparer.Ordinal));
 
         bool IsBehind(SystemLag row) =>
-            row is { State: SystemStates.Stopped, Behind: >= 20, BehindSeconds: > 0 } && row.Name == stopped;
+            row is { State: SystemStates.Down, Behind: >= 20, BehindSeconds: > 0 } && row.Name == stopped;
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class FollowerRowTests
         Assert.Equal(NodeConditions.Partitioned, overview.Problems[0].NodeFaults![isolated]);
         var members = (await client.ListSystemRowsAsync<SystemMember>()).Items;
         var row = members.Single(member => member.Name == isolated);
-        Assert.Equal((NodeConditions.Partitioned, SystemStates.NoQuorum), (row.Condition, row.State));
+        Assert.Equal(SystemStates.Partitioned, row.State);
         Assert.All(row.Links!.Values, link => Assert.Equal(LinkStates.Down, link));
     }
 }

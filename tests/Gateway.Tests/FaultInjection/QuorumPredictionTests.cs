@@ -131,16 +131,16 @@ public sealed class QuorumPredictionTests : IAsyncLifetime
             topology = await Client.GetClusterAsync();
             return topology.HasQuorum == hasQuorum
                 && topology.UnreachableLeader is null
-                && topology.UnmeasuredLinks is null or []
+                && topology.Links.All(link => link.State != LinkStates.Unmeasured)
                 && topology.Nodes.All(IsCurrent)
                 && topology.Links.All(link =>
-                    link.CarriesElection == (connected.Contains(link.From) && connected.Contains(link.To)));
+                    link.IsBroken != (connected.Contains(link.From) && connected.Contains(link.To)));
         });
         return topology;
 
         bool IsCurrent(NodeView node) =>
-            node.Health != NodeHealths.Unreachable
-            && running.Contains(node.Id) == (node.Health != NodeHealths.Stopped)
+            (node.IsStopped || !node.IsSilent)
+            && running.Contains(node.Id) != node.IsStopped
             && node.IsIsolated == nodes.Single(each => each.Id.Value == node.Id).IsIsolated
             && (!hasQuorum || node.CanTakeOver == connected.Contains(node.Id));
     }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Operations.Health;
@@ -60,19 +59,5 @@ public sealed class ApplicationRulesTests(GuardedFixture gateways)
         Assert.Equal(expected, found.Sum(runs => runs.Count));
 
         long Ago(int minutes) => now.AddMinutes(-minutes).ToUnixTimeMilliseconds();
-    }
-
-    [Theory]
-    [InlineData(ProblemKinds.ElectionVacant, ProblemKinds.LeadersLost)]
-    [InlineData(ProblemKinds.RunsFailed, ProblemKinds.RunsStuck)]
-    [InlineData(ProblemKinds.JobsPaused, ProblemKinds.SystemDegraded)]
-    public void Json_HasAReleasedKind_AndTheRuleAsTheCause(string kind, string released)
-    {
-        var problem = new HealthProblem(kind, ProblemSeverities.Warning, "a", default, 1, null, "", "");
-
-        var json = JsonSerializer.SerializeToElement(problem, ContractJson.Options);
-
-        Assert.Equal($"{released} {kind}", $"{json.GetProperty("kind")} {json.GetProperty("cause")}");
-        Assert.Equal(problem, json.Deserialize<HealthProblem>(ContractJson.Options));
     }
 }

@@ -61,7 +61,7 @@ public sealed class ConsortiumRulesTests
         rows.Lag(away, Now);
 
         var later = Assert.IsType<SystemLag>(Assert.Single(rows.Lag(away, Now.AddSeconds(30))));
-        Assert.Equal((SystemStates.Stopped, 40, 30, true), (later.State, later.Behind, later.BehindSeconds, later.IsAtLeast));
+        Assert.Equal((SystemStates.Down, 40, 30, true), (later.State, later.Behind, later.BehindSeconds, later.IsAtLeast));
 
         rows.Lag(Healthy, Now.AddSeconds(31));
         Assert.Equal(0, Assert.IsType<SystemLag>(Assert.Single(rows.Lag(away, Now.AddSeconds(40)))).BehindSeconds);

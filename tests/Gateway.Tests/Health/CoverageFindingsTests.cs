@@ -33,7 +33,7 @@ public sealed class CoverageFindingsTests
 
         var restarted = new SystemTracker().Poll(Read(300, readable.Split(' ')), "bus");
 
-        Assert.Equal(continues ? found.Message : null, CoverageFindings.Of(restarted, [alert])?.Message);
+        Assert.Equal(continues ? found.Message : null, CoverageFindings.Of(restarted, [alert])?.Sentence(found.Kind));
     }
 
     private static Reading Read(int second, string[] topics, string[]? hidden = null)

@@ -35,7 +35,7 @@ public sealed class EstimateTests
         var link = new RegionLinkView("eu", "us", state, false, 0, 0, 0, 0, null, 0) { IsAtLeast = isAtLeast };
         var facts = new HealthFacts(now, new ReplicationRules.Facts(new(now, "eu", [], [link], 0), [], []))
         {
-            Open = [alert with { Problem = alert.Problem with { Detail = "eu" } }],
+            Open = [alert with { Problem = (alert.Problem with { Detail = "eu" }).Completed() }],
         };
 
         Assert.Equal(isKept, new HealthJudge().Judge(facts).Verdicts.Any(verdict => verdict.Fires));

@@ -104,8 +104,8 @@ public sealed class HealthRulesTests
     [Fact]
     public void QuorumLost_IsOneProblem_AndNotOneForEachNode()
     {
-        var survivor = Node("n1", NodeHealths.Isolated) with { Condition = NodeConditions.NoQuorum };
-        var topology = Cluster(healthy: 3) with { HasQuorum = false, HealthyVoters = 1, Nodes = [survivor, Node("n2", NodeHealths.Unreachable), Node("n3", NodeHealths.Unreachable)] };
+        var survivor = Node("n1", NodeConditions.Partitioned) with { Condition = NodeConditions.NoQuorum };
+        var topology = Cluster(healthy: 3) with { HasQuorum = false, HealthyVoters = 1, Nodes = [survivor, Node("n2", NodeConditions.Down), Node("n3", NodeConditions.Down)] };
 
         Assert.Equal([ProblemKinds.NoQuorum, ProblemKinds.NodeAway, ProblemKinds.NodeAway],
             Judge(Of(new ClusterFacts(topology))).Select(item => item.Kind));
@@ -249,7 +249,7 @@ public sealed class HealthRulesTests
         var judge = new HealthJudge();
         var begin = judge.Judge(facts);
         var problems = facts.Areas.OfType<ClusterFacts>()
-            .All(cluster => cluster.Topology.Nodes.All(node => node.Health == NodeHealths.Healthy))
+            .All(cluster => cluster.Topology.Nodes.All(node => node.Condition == NodeConditions.Healthy))
             ? begin.View.Items : judge.Judge(facts with { Now = Now.AddHours(1) }).View.Items;
         return ProblemWords.Checked(problems);
     }
@@ -258,8 +258,8 @@ public sealed class HealthRulesTests
 
     private static Topology Cluster(int healthy) => new(
         Now, new EnvironmentBadge("test", "gray"), "n1", 1, Now, HasQuorum: true, Voters: 3, healthy, FaultTolerance: healthy - 2,
-        [Node("n1"), Node("n2"), Node("n3", healthy < 3 ? NodeHealths.Unreachable : NodeHealths.Healthy)], [], [], [], FaultInjectionEnabled: false);
+        [Node("n1"), Node("n2"), Node("n3", healthy < 3 ? NodeConditions.Down : NodeConditions.Healthy)], [], [], [], FaultInjectionEnabled: false);
 
-    private static NodeView Node(string id, string health = NodeHealths.Healthy) =>
+    private static NodeView Node(string id, string health = NodeConditions.Healthy) =>
         new(id, $"{id}:1", "local", NodeRoles.Follower, Voter: true, health, 1, 1, 1, 1, 1, 0, 0, 1, 1, 1);
 }

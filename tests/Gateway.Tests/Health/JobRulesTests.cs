@@ -49,7 +49,7 @@ public sealed class JobRulesTests
     }
 
     [Fact]
-    public void Json_HasAKindThatReleasedClientsKnow_AndTheRuleAsTheCause()
+    public void Json_HasTheKindOfTheRule_ItsObjectAndItsEvidence()
     {
         var problem = Assert.Single(Poll(1, _ => Idle with { Failed = 1 }));
         var view = new ProblemsView(Start, [problem], [new(problem.Kind, problem.Severity, 1)]);
@@ -58,7 +58,9 @@ public sealed class JobRulesTests
 
         Assert.All(
             (JsonElement[])[json.GetProperty("items")[0], json.GetProperty("counts")[0]],
-            each => Assert.Equal("system_degraded jobs_failed", $"{each.GetProperty("kind")} {each.GetProperty("cause")}"));
+            each => Assert.Equal("jobs_failed", each.GetProperty("kind").GetString()));
+        Assert.Equal(new(ProblemObjectTypes.JobQueue, "shop", "bull:a/b") { Row = "shop/bull:a/b" }, problem.Object);
+        Assert.Equal(1, problem.Evidence.Jobs!.Failed);
         var read = json.Deserialize<ProblemsView>(ContractJson.Options)!;
         Assert.Equal((problem, view.Counts[0]), (read.Items[0], read.Counts[0]));
     }

@@ -29,14 +29,15 @@ public sealed class NodeFindingsTests
         var finding = Assert.Single(ClusterRules.NoQuorum(new ClusterFacts(topology)));
 
         Assert.Equal(cause, finding.Cause);
-        Assert.Equal(cause == NodeCauses.QuorumLost, finding.Message.Contains("no quorum", StringComparison.Ordinal));
+        var message = finding.Sentence(ProblemKinds.NoQuorum);
+        Assert.Equal(cause == NodeCauses.QuorumLost, message.Contains("no quorum", StringComparison.Ordinal));
         var summary = Cli.ClusterCommands.Summary(topology);
         Assert.Equal(cause == NodeCauses.QuorumLost, summary.Contains("no quorum", StringComparison.Ordinal));
     }
 
     private static Topology TopologyOf(string conditions)
     {
-        var topology = InjectedFaults.TopologyOf(DateTimeOffset.UnixEpoch, _ => (NodeHealths.Healthy, false));
+        var topology = StagedFaults.TopologyOf(DateTimeOffset.UnixEpoch, _ => (NodeConditions.Healthy, false));
         var nodes = topology.Nodes.Zip(conditions.Split(' '), (node, condition) => node with
         {
             Condition = condition,

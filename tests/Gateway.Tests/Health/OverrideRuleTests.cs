@@ -16,7 +16,7 @@ public sealed class OverrideRuleTests
     [Fact]
     public void MostSpecificOverride_Applies_InAnyOrder()
     {
-        var target = ProblemTarget.Parse(ReaderBehind, "bus/billing/orders%3Aeu");
+        var target = ProblemTarget.OfSubject(ReaderBehind, "bus/billing/orders%3Aeu");
         (string Match, string Subject)[] ranked =
         [
             (OneObject, "bus/billing/orders:eu"), (Prefix, "bus/billing/orders:"), (Prefix, "bus/billing/o"),
@@ -57,23 +57,21 @@ public sealed class OverrideRuleTests
 
     /// <summary>The group is 1,000 seconds behind, and is working off a batch.</summary>
     [Theory]
-    [InlineData(null, false, null, false)]
-    [InlineData("> 600", false, null, true)]
-    [InlineData("> 600", true, null, false)]
-    [InlineData(">= 301", true, null, false)]
-    [InlineData(">= 300", true, null, true)]
-    [InlineData("> 60", true, null, true)]
-    [InlineData("!= 600", true, null, true)]
-    [InlineData(null, false, 600.0, false)]
-    [InlineData(null, false, 300.0, false)]
-    [InlineData(null, false, 60.0, true)]
-    [InlineData("> 600", false, 900.0, false)]
-    public void HigherThreshold_KeepsTheGrace_ExceptInARuleThatWasStoredWithoutIt(
-        string? comparison, bool keepsGrace, double? threshold, bool fires)
+    [InlineData(null, null, false)]
+    [InlineData("> 600", null, false)]
+    [InlineData(">= 301", null, false)]
+    [InlineData(">= 300", null, true)]
+    [InlineData("> 60", null, true)]
+    [InlineData("!= 600", null, true)]
+    [InlineData(null, 600.0, false)]
+    [InlineData(null, 300.0, false)]
+    [InlineData(null, 60.0, true)]
+    [InlineData("> 600", 900.0, false)]
+    public void HigherThreshold_KeepsTheGrace(string? comparison, double? threshold, bool fires)
     {
         var expression = comparison is null ? null : $"reader.lag_seconds {comparison}";
-        var rule = RuleBook.Of(ReaderBehind, new("warning", "Look.", 120_000, expression) { KeepsGrace = keepsGrace })!;
-        var finding = new Finding(ProblemTarget.Parse(ReaderBehind, "bus/billing/orders"), "Behind.", 1000, Since: Earlier)
+        var rule = RuleBook.Of(ReaderBehind, new("warning", "Look.", 120_000, expression))!;
+        var finding = new Finding(ProblemTarget.OfSubject(ReaderBehind, "bus/billing/orders"), RecordedProblems.Saying("Behind."), 1000, Since: Earlier)
         {
             Grace = Finding.MaxGrace,
         };

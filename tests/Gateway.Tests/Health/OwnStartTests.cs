@@ -31,7 +31,7 @@ public sealed class OwnStartTests
             watch.NoteRound(isLoading);
         }
 
-        var facts = new GatewayFacts(TopologyOf(NodeHealths.Healthy, NodeHealths.Healthy)) { Stall = watch.Last };
+        var facts = new GatewayFacts(TopologyOf(NodeConditions.Healthy, NodeConditions.Healthy)) { Stall = watch.Last };
 
         Assert.Equal(delays, watch.Last is not null);
         Assert.Equal(isReported, GatewayRules.Stalled(facts).Any());
@@ -64,20 +64,20 @@ public sealed class OwnStartTests
     {
         await using var round = new RoundHarness();
         var hasConnected = false;
-        var source = new Source { Current = TopologyOf(NodeHealths.Unreachable, NodeHealths.Unreachable, hasConnected) };
+        var source = new Source { Current = TopologyOf(NodeConditions.Down, NodeConditions.Down, hasConnected) };
         await round.StartAsync(() =>
         {
             var rules = new ClusterRules(round.Cluster.Cluster, source, round.Cluster.Service<GatewayId>());
-            return InjectedFaults.AreasOf(now => (ClusterFacts)rules.Read(now) with { BackedUpAt = null });
+            return StagedFaults.AreasOf(now => (ClusterFacts)rules.Read(now) with { BackedUpAt = null });
         });
-        await PlayAsync(NodeHealths.Unreachable, NodeHealths.Unreachable, 15);
-        await PlayAsync(NodeHealths.Unreachable, NodeHealths.Healthy, 10);
-        await PlayAsync(NodeHealths.Healthy, NodeHealths.Healthy, 10);
+        await PlayAsync(NodeConditions.Down, NodeConditions.Down, 15);
+        await PlayAsync(NodeConditions.Down, NodeConditions.Healthy, 10);
+        await PlayAsync(NodeConditions.Healthy, NodeConditions.Healthy, 10);
         Assert.Empty(round.Incidents);
 
         hasConnected = true;
-        await PlayAsync(NodeHealths.Unreachable, NodeHealths.Isolated, 4);
-        await PlayAsync(NodeHealths.Unreachable, NodeHealths.Healthy, 4);
+        await PlayAsync(NodeConditions.Down, NodeConditions.Partitioned, 4);
+        await PlayAsync(NodeConditions.Down, NodeConditions.Healthy, 4);
         Assert.Contains("One more failure will stop writes", Assert.Single(round.Chat));
 
         await round.RunAsync(40);
@@ -92,13 +92,13 @@ public sealed class OwnStartTests
 
     private static Topology TopologyOf(string first, string others, bool hasConnected = true)
     {
-        var topology = InjectedFaults.TopologyOf(Start, id => (id == "n1" ? first : others, false));
+        var topology = StagedFaults.TopologyOf(Start, id => (id == "n1" ? first : others, false));
         return topology with { Nodes = [.. topology.Nodes.Select(Observed)] };
 
-        NodeView Observed(NodeView node) => node.Health switch
+        NodeView Observed(NodeView node) => node.Condition switch
         {
-            NodeHealths.Isolated => node with { Condition = NodeConditions.NoQuorum },
-            NodeHealths.Unreachable => node with { IsStatusUnknown = !hasConnected },
+            NodeConditions.Partitioned => node with { Condition = NodeConditions.NoQuorum },
+            NodeConditions.Down => node with { IsStatusUnknown = !hasConnected },
             _ => node,
         };
     }

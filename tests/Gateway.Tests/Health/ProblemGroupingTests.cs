@@ -10,9 +10,9 @@ public sealed class ProblemGroupingTests
     public void FullSystem_IsOneGroup(string cause)
     {
         var members = Problem(ProblemKinds.SystemDegraded, "cache", "eu", 2) with { Cause = cause };
-        var writes = members with { Subject = "cache/writes", Severity = ProblemSeverities.Critical };
+        var writes = (members with { Subject = "cache/writes", Severity = ProblemSeverities.Critical }).Completed();
 
-        var groups = ProblemGrouping.Group([members, writes, members with { Subject = "other" }]);
+        var groups = ProblemGrouping.Group([members, writes, (members with { Subject = "other" }).Completed()]);
 
         Assert.Equal(["cache/writes cache", "other"], groups.Select(group => string.Join(' ', group.All.Select(problem => problem.Subject))));
     }
@@ -27,7 +27,7 @@ public sealed class ProblemGroupingTests
             Problem(ProblemKinds.NodeAway, "n1", "eu"),
             Problem(ProblemKinds.NodeAway, "n4", "us"),
             Problem(ProblemKinds.RegionAway, "us", null),
-            Problem(ProblemKinds.RegionBehind, "eu", null) with { Detail = "us" },
+            (Problem(ProblemKinds.RegionBehind, "eu", null) with { Detail = "us" }).Completed(),
             Problem(ProblemKinds.LockAwaited, "checkout", "us"),
             Problem(ProblemKinds.NoQuorum, null, "us") with { Severity = ProblemSeverities.Critical },
         ]);
@@ -108,5 +108,5 @@ public sealed class ProblemGroupingTests
     }
 
     private static HealthProblem Problem(string kind, string? subject, string? region, double? value = null) =>
-        new(kind, ProblemSeverities.Warning, subject, Now, value, null, $"{kind} {subject}", "") { Region = region };
+        new HealthProblem(kind, ProblemSeverities.Warning, subject, Now, value, null, $"{kind} {subject}", "") { Region = region }.Completed();
 }

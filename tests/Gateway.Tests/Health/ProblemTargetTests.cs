@@ -20,7 +20,7 @@ public sealed class ProblemTargetTests
     [InlineData("of_a_later_version", "x", "  ")]
     public void StoredSubject_GivesTheListTheRowAndTheChart(string kind, string? subject, string expected)
     {
-        var target = ProblemTarget.Parse(kind, subject);
+        var target = ProblemTarget.OfSubject(kind, subject);
 
         Assert.Equal(expected, $"{target.Facet} {target.Row} {target.Chart}");
     }
@@ -42,17 +42,8 @@ public sealed class ProblemTargetTests
             ProblemTarget.OfSystem("cache", ProblemTarget.Writes).For(ProblemKinds.SystemDegraded),
         ];
 
-        Assert.Equal(targets, targets.Select(target => ProblemTarget.Parse(target.Kind!, target.Subject)));
+        Assert.Equal(targets, targets.Select(target => ProblemTarget.OfSubject(target.Kind!, target.Subject)));
         Assert.Equal([reader.Id, queue.Id], targets[..2].Select(target => target.Row));
-    }
-
-    [Fact]
-    public void ProblemWithAnotherSubject_DoesNotKeepItsTarget()
-    {
-        var problem =
-            Problem(ProblemKinds.DeadLetters, "orders") with { Target = ProblemTarget.Parse(ProblemKinds.DeadLetters, "orders") };
-
-        Assert.Null((problem with { Subject = null }).Target.Row);
     }
 
     [Fact]
@@ -64,5 +55,5 @@ public sealed class ProblemTargetTests
     }
 
     private static HealthProblem Problem(string kind, string subject) =>
-        new(kind, ProblemSeverities.Warning, subject, default, 1, null, "", "");
+        new HealthProblem(kind, ProblemSeverities.Warning, subject, default, 1, null, "", "").Completed();
 }

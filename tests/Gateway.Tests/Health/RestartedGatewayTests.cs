@@ -90,7 +90,7 @@ public sealed class RestartedGatewayTests
     [InlineData(false, 1)]
     public void Archive_IsNotBlamed_WhileItsBufferDrains(bool isRecovering, int problems)
     {
-        var facts = new GatewayFacts(InjectedFaults.TopologyOf(Start, _ => (NodeHealths.Healthy, false)))
+        var facts = new GatewayFacts(StagedFaults.TopologyOf(Start, _ => (NodeConditions.Healthy, false)))
         {
             Archive = new("postgresql", Start, Failure: null, 1, 1),
             IsArchiveRecovering = isRecovering,
@@ -107,7 +107,7 @@ public sealed class RestartedGatewayTests
     [Fact]
     public void LostSpareVoter_FiresWithItsNode_AlthoughTheLeaderConfirmsItLater()
     {
-        var dead = InjectedFaults.TopologyOf(Start, id => (id == "n2" ? NodeHealths.Unreachable : NodeHealths.Healthy, false));
+        var dead = StagedFaults.TopologyOf(Start, id => (id == "n2" ? NodeConditions.Down : NodeConditions.Healthy, false));
         var unconfirmed = dead with { Links = [new("n1", "n2", LinkStates.Up, null)] };
         var judge = new HealthJudge();
         judge.Judge(new(Start, new ClusterFacts(unconfirmed) { SpareLostAt = Start }));

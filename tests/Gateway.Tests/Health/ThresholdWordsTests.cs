@@ -11,7 +11,9 @@ public sealed class ThresholdWordsTests
     public void CustomRule_IsWordedAsASentence(string expression, double value, string expected)
     {
         var threshold = Threshold.Parse(expression)!;
+        var problem = HealthProblems.Of(ProblemKinds.Custom, "info", ProblemTarget.Of("mine", threshold.Series!), default)
+            .With(new() { Series = new(value, threshold.Comparison, threshold.Limit) });
 
-        Assert.Equal($"mine: {expected}.", ThresholdWords.Of("mine", threshold, threshold.Series!, new(value)));
+        Assert.Equal($"mine: {expected}.", problem.Message);
     }
 }

@@ -24,7 +24,7 @@ public sealed class UnknownRuleTests
     public void GatewayThatWasStalled_ReportsItself_BeforeItBlamesTheNodes(int secondsLater, string first)
     {
         var (judge, resumedAt) = (new HealthJudge(), DateTimeOffset.UnixEpoch);
-        var topology = Incidents.InjectedFaults.TopologyOf(resumedAt, _ => (NodeHealths.Unreachable, false));
+        var topology = Incidents.StagedFaults.TopologyOf(resumedAt, _ => (NodeConditions.Down, false));
         var own = new GatewayFacts(topology) { Stall = new(resumedAt, TimeSpan.FromSeconds(30)), Gateway = "g1" };
         var facts = new HealthFacts(resumedAt, new ClusterFacts(topology), own);
         judge.Judge(facts);
@@ -36,7 +36,7 @@ public sealed class UnknownRuleTests
     }
 
     internal static AlertView Firing(string kind, string? subject, DateTimeOffset since) =>
-        new("id", kind, AlertStates.Firing, new(kind, ProblemSeverities.Warning, subject, since, 7, null, "Stored.", ""), null);
+        new("id", kind, AlertStates.Firing, new HealthProblem(kind, ProblemSeverities.Warning, subject, since, 7, null, "Stored.", "").Completed(), null);
 
     [Fact]
     public void Replay_KeepsTheAlertsOfRulesThatNeedTheMirror()

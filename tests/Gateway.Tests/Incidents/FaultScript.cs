@@ -5,12 +5,12 @@ namespace Quorate.Gateway.Tests.Incidents;
 /// <summary>
 /// Begins and ends random faults, and notes which incident each of them belongs to. It uses none of the gateway's code.
 /// </summary>
-internal sealed class FaultScript(InjectedFaults faults, Random random)
+internal sealed class FaultScript(StagedFaults faults, Random random)
 {
     private static readonly (string Rule, string Subject)[] Possible =
     [
-        .. InjectedFaults.Queues.SelectMany(queue => new[] { (DeadLetters, queue), (QueueUnattended, queue) }),
-        .. InjectedFaults.Systems.SelectMany(system => new[]
+        .. StagedFaults.Queues.SelectMany(queue => new[] { (DeadLetters, queue), (QueueUnattended, queue) }),
+        .. StagedFaults.Systems.SelectMany(system => new[]
         {
             (SystemAway, system), (JobsFailed, $"{system}/bull:mail"), (ReaderStuck, $"{system}/billing/orders"),
         }),
@@ -47,7 +47,7 @@ internal sealed class FaultScript(InjectedFaults faults, Random random)
     /// <summary>Begins or ends the rejected writes of a Redis that is full and busy in turn.</summary>
     public void ToggleWrites(DateTimeOffset now)
     {
-        const string Subject = $"{InjectedFaults.Store}/writes";
+        const string Subject = $"{StagedFaults.Store}/writes";
         if (faults.Find(SystemDegraded, Subject) is { } active)
         {
             active.To = now;
@@ -72,7 +72,7 @@ internal sealed class FaultScript(InjectedFaults faults, Random random)
         }
 
         End(NoSpareVoter, now);
-        var running = InjectedFaults.Nodes.Except(down.Select(node => node.Subject!)).OrderBy(_ => random.Next());
+        var running = StagedFaults.Nodes.Except(down.Select(node => node.Subject!)).OrderBy(_ => random.Next());
         var stopped = running.Take(down.Count == 0 ? random.Next(1, 3) : 1).ToList();
         var rule = down.Count + stopped.Count == 2 ? NoQuorum : NoSpareVoter;
         var incident = RecentOf(rule, null, now) ?? [];

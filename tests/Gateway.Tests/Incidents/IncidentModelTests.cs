@@ -97,7 +97,7 @@ public sealed class IncidentModelTests
     [InlineData(ProblemKinds.ClockOff, null, -20)]
     public void Peak_IsTheWorstValueOfItsKind(string kind, string? detail, double worst)
     {
-        var problem = Alert("a", kind, "x").Problem with { Detail = detail };
+        var problem = (Alert("a", kind, "x").Problem with { Detail = detail }).Completed();
         double[] values = kind == ProblemKinds.DeadLetters ? [5, 9, 2] : [5, 9, -20, 2];
 
         var peak = values.Select(value => AlertOutcome.Measure(problem with { Value = value }, Noon))
@@ -112,7 +112,7 @@ public sealed class IncidentModelTests
         "2 clients were waiting for lock 'a', held by who is there.")]
     [InlineData("'g' in is has stopped and is 3 records behind 's'.", "'g' in is had stopped and was 3 records behind 's'.")]
     public void PastTense_LeavesNamesAlone(string present, string past) =>
-        Assert.Equal(past, AlertOutcome.InPastTense(present, Node1.Problem with { Detail = "who is there" }));
+        Assert.Equal(past, Common.Upgrades.OldSentences.InPastTense(Node1.Problem with { Detail = "who is there", Message = present }));
 
     [Fact]
     public void Copies_ThatWereChangedApart_MergeToTheSameIncident()
@@ -166,7 +166,7 @@ public sealed class IncidentModelTests
     }
 
     internal static AlertView Alert(string id, string kind, string? subject, string severity = ProblemSeverities.Warning) =>
-        new(id, kind, AlertStates.Firing, new HealthProblem(kind, severity, subject, Noon, 1, null, $"{kind} {subject}.", "Look.") { Region = "eu" }, null);
+        new(id, kind, AlertStates.Firing, new HealthProblem(kind, severity, subject, Noon, 1, null, $"{kind} {subject}.", "Look.") { Region = "eu" }.Completed(), null);
 
     private static AlertView Resolved(AlertView alert, int seconds) => alert with { State = AlertStates.Resolved, ResolvedAt = Noon.AddSeconds(seconds) };
 

@@ -16,7 +16,7 @@ public sealed class IncidentOutcomeTests : RoundTestBase
     [Fact]
     public async Task NodesThatFailInTurn_AreNamedOnlyWhileTheyAreDown()
     {
-        foreach (var node in InjectedFaults.Nodes)
+        foreach (var node in StagedFaults.Nodes)
         {
             var fault = Begin(NodeAway, node);
             await Round.RunAsync(10);
@@ -65,7 +65,7 @@ public sealed class IncidentOutcomeTests : RoundTestBase
     [Fact]
     public async Task Title_FollowsTheQuorum_AndTheNodesThatReturnWithoutOne()
     {
-        var nodes = Array.ConvertAll(InjectedFaults.Nodes, node => Begin(NodeAway, node));
+        var nodes = Array.ConvertAll(StagedFaults.Nodes, node => Begin(NodeAway, node));
         await Round.RunAsync(10);
         nodes[0].To = Round.Now;
         await Round.RunAsync(10);

@@ -137,7 +137,8 @@ public sealed class IncidentTimelineTests(IncidentTimelineTests.Fixture fixture)
         var start = DateTimeOffset.UtcNow.AddHours(-12);
         var victim = Alert("v1", "print", start, 60);
         victim = victim with { Problem = victim.Problem with { Region = Region } };
-        var cause = victim with { Id = "c1", Problem = victim.Problem with { Kind = ProblemKinds.NoQuorum, Subject = null } };
+        var outage = victim.Problem with { Kind = ProblemKinds.NoQuorum, Subject = null };
+        var cause = victim with { Id = "c1", Problem = outage.Completed() };
         var edit = IncidentEntries.OfAction(start.AddMinutes(-9), Region, "ann", "putQueue", "queues/print", "done", null);
         Cluster.Service<ArchiveIntake>().Add([RecordRow.Of(RecordKinds.Activity, Region, edit.Event.At, "ann", edit)]);
 

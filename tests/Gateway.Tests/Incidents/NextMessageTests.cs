@@ -4,6 +4,7 @@ using Quorate.Gateway.Operations.Notifications;
 using Quorate.Gateway.Operations.Rounds;
 using Quorate.Gateway.Operations.Upgrades;
 using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Tests.Incidents;
 

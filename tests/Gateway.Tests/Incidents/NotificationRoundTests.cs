@@ -10,7 +10,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
 {
     private const int Quiet = 320;
 
-    private readonly InjectedFaults _faults = new();
+    private readonly StagedFaults _faults = new();
     private readonly RoundHarness _round = new();
 
     public Task InitializeAsync() => _round.StartAsync(() => _faults.Areas);

@@ -149,7 +149,7 @@ public sealed class OpenIncidentRoundTests : RoundTestBase
         var open = Read(filter);
         Assert.Equal(Described(expected), Described(open.Items.Concat(open.Outside).Select(row => row.Incident)));
         Assert.Equal(expected.Count - open.Outside.Count, open.Count);
-        foreach (var system in InjectedFaults.Systems.Append(SystemView.Own))
+        foreach (var system in StagedFaults.Systems.Append(SystemView.Own))
         {
             var ofSystem = open.Items.Where(row => row.Alerts[0].Problem.Target.System == system);
             var listed = Read(filter with { System = system }).Items;

@@ -81,7 +81,7 @@ public abstract class PastTestBase : IAsyncLifetime
             new("jobs", () => [.. Members, .. Queues.Select(queue => queue.Observe(Now))], _store) { Dormant = () => Dormant },
             new("events", () => Groups.Select(group => group.Row), _store) { Dormant = () => Dormant },
         ];
-        return InjectedFaults.AreasOf(Systems, now => new JobRules.Facts(Systems(now)));
+        return StagedFaults.AreasOf(Systems, now => new JobRules.Facts(Systems(now)));
 
         SystemFacts Systems(DateTimeOffset now)
         {

@@ -102,8 +102,8 @@ public sealed class RelatedEntryTests
     }
 
     private static AffectedObjects Affected(string kind, string? subject) => new(
-        [new("a1", kind, AlertStates.Firing, new(
-            kind, ProblemSeverities.Warning, subject, Noon, 1, null, "", "") { Region = "eu" }, null)]);
+        [new("a1", kind, AlertStates.Firing, new HealthProblem(
+            kind, ProblemSeverities.Warning, subject, Noon, 1, null, "", "") { Region = "eu" }.Completed(), null)]);
 
     private static IncidentEntry Action(string operation, string resource, string region = "eu") =>
         IncidentEntries.OfAction(Noon, region, "ann", operation, resource, "done", null);

@@ -7,6 +7,8 @@ using Quorate.Gateway.Operations.Alerts;
 using Quorate.Gateway.Operations.Health;
 using Quorate.Gateway.Operations.Incidents;
 using Quorate.Gateway.Operations.Rounds;
+using Quorate.Gateway.Tests.Compatibility;
+using Quorate.Node.Access;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Permissions;
 
@@ -103,6 +105,33 @@ internal sealed class RoundHarness : IAsyncDisposable
     {
         _gateways[gateway].Services.Dispose();
         _gateways[gateway] = Start(_gateways[gateway].Options);
+    }
+
+    /// <summary>Restarts the oldest gateway on the records and files that release 0.9.0 would have left.</summary>
+    /// <returns>The number of stored problems.</returns>
+    public async Task<int> UpgradeAsync()
+    {
+        var options = _gateways[0].Options;
+        await _gateways[0].Services.DisposeAsync();
+        var problems = 0;
+        foreach (var (name, stored) in AlertLedger.Alerts.Read(Cluster.Cluster))
+        {
+            var put = AlertLedger.Alerts.Put(name, stored.Value);
+            var json = JsonNode.Parse(put.Value.Span);
+            problems += FirstStoredForm.Rewrite(json);
+            var released = put with { Value = JsonSerializer.SerializeToUtf8Bytes(json) };
+            await Cluster.Cluster.ExecuteAsync(released, WriteOptions.None, default);
+        }
+
+        foreach (var file in Directory.GetFiles(options.DataDirectory, "*.json"))
+        {
+            var json = JsonNode.Parse(await File.ReadAllTextAsync(file));
+            problems += FirstStoredForm.Rewrite(json);
+            await File.WriteAllTextAsync(file, json!.ToJsonString());
+        }
+
+        _gateways[0] = Start(options);
+        return problems;
     }
 
     /// <summary>Starts another gateway with an empty data directory.</summary>

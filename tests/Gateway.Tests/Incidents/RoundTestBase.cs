@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Tests.Incidents;
 /// <summary>For tests that play a fixed sequence of faults through a <see cref="RoundHarness"/>.</summary>
 public abstract class RoundTestBase : IAsyncLifetime
 {
-    private protected InjectedFaults Faults { get; } = new();
+    private protected StagedFaults Faults { get; } = new();
 
     private protected RoundHarness Round { get; } = new();
 

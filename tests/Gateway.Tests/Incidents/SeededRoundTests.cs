@@ -41,7 +41,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         [RealFault.BrokerStaysDown] = (ProblemKinds.SystemDegraded, 245),
     };
 
-    private readonly InjectedFaults _faults = new();
+    private readonly StagedFaults _faults = new();
     private readonly RoundHarness _round = new();
     private readonly List<(Fault Like, DateTimeOffset Until, bool IsOfIncident)> _silences = [];
     private DateTimeOffset? _leavesAt;

@@ -123,12 +123,12 @@ internal sealed class SimulatedDay
             new("events", KafkaRows, _store) { Dormant = () => Dormant },
             new("jobs", RedisRows, _store) { Dormant = () => Dormant },
         ];
-        return InjectedFaults.AreasOf(Cluster, Systems, now => new JobRules.Facts(Systems(now)));
+        return StagedFaults.AreasOf(Cluster, Systems, now => new JobRules.Facts(Systems(now)));
 
         ClusterFacts Cluster(DateTimeOffset now)
         {
             AdvanceTo(now);
-            var topology = InjectedFaults.TopologyOf(now, NodeOf);
+            var topology = StagedFaults.TopologyOf(now, NodeOf);
             return new(topology) { Restarting = nodes.OfNodes(topology, areAnnounced: true, now) };
         }
 
@@ -167,11 +167,11 @@ internal sealed class SimulatedDay
 
     private (string Health, bool MayBeRestarting) NodeOf(string id) => (id, Fault) switch
     {
-        ("n1", RealFault.NodeCrashes) or ("n2" or "n3", RealFault.QuorumIsLost) => (NodeHealths.Unreachable, false),
-        ("n1", RealFault.NodeDoesNotReturn) => (NodeHealths.Unreachable, true),
+        ("n1", RealFault.NodeCrashes) or ("n2" or "n3", RealFault.QuorumIsLost) => (NodeConditions.Down, false),
+        ("n1", RealFault.NodeDoesNotReturn) => (NodeConditions.Down, true),
         _ when _nodes[id[1] - '1'] is var restart && Covers(restart) =>
-            _second < restart.End - 5 ? (NodeHealths.Unreachable, true) : (NodeHealths.Isolated, false),
-        _ => (NodeHealths.Healthy, false),
+            _second < restart.End - 5 ? (NodeConditions.Down, true) : (NodeConditions.Partitioned, false),
+        _ => (NodeConditions.Healthy, false),
     };
 
     private IEnumerable<object> KafkaRows()

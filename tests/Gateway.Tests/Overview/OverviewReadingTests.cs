@@ -15,7 +15,7 @@ public sealed class OverviewReadingTests
     [Fact]
     public void UnknownRegion_IsNamed_AndItsLastKnownRowsAreNotCounted()
     {
-        var reading = Reading([Queue("orders", "eu", 5), RowStatus.AsLastKnown(Queue("mails", "us", 900))], [UsIsUnknown]);
+        var reading = Reading([Queue("orders", "eu", 5), RowProjector.AsLastKnown(Queue("mails", "us", 900))], [UsIsUnknown]);
 
         var all = reading.ViewFor(Rights.All, Everything);
         Assert.Equal((5L, RowSeverities.Unknown), (all.Queues.Depth!.Value, all.Severity));
@@ -63,7 +63,7 @@ public sealed class OverviewReadingTests
     public void ViewWithPrefixes_CountsOnlyItsConflicts_InTheNoticeToo(string prefix, string? notice)
     {
         var cart = new SystemConflict("carts/1", "document", SystemStates.Conflict, ["eu", "us"]) { System = SystemView.Own, Region = "eu" };
-        var all = new HealthProblem(ProblemKinds.ConflictsOpen, ProblemSeverities.Info, "eu", Now, 2, null, "2 conflicts", "");
+        var all = new HealthProblem(ProblemKinds.ConflictsOpen, ProblemSeverities.Info, "eu", Now, 2, null, "2 conflicts", "").Completed();
         var view = new Operations.Views.ViewScope(new("team", [], [], [prefix]));
 
         var overview = Reading([cart, cart with { Name = "stock/1" }], problems: [all]).Within(view, [])
@@ -94,7 +94,7 @@ public sealed class OverviewReadingTests
         var bus = new SystemView("bus", "kafka", "kafka://a:9092", SystemFreshness.Live, Now, [], [], false, none, none, 0);
         UnknownScope[] unknown = isUsUnreachable ? [UsIsUnknown with { Reason = UnknownReasons.Unreachable }] : [];
         var facets = SystemFacets.All.Select(facet => FacetState.Merge(
-            [In(facet, topic, []), In(facet, isUsUnreachable ? RowStatus.AsLastKnown(copy) : copy, unknown)]));
+            [In(facet, topic, []), In(facet, isUsUnreachable ? RowProjector.AsLastKnown(copy) : copy, unknown)]));
 
         var queues = new OverviewReading(Now, ["eu", "us"], [.. facets], [], [], hasData: true).ViewFor(Rights.All, new(null, "bus")).Queues;
 
@@ -107,7 +107,7 @@ public sealed class OverviewReadingTests
     [Fact]
     public void ProblemWithoutARow_MarksItsPanel_InItsRegion()
     {
-        HealthProblem[] full = [new(ProblemKinds.QuotaFull, ProblemSeverities.Critical, null, Now, 1, null, "", "") { Region = "us" }];
+        HealthProblem[] full = [new HealthProblem(ProblemKinds.QuotaFull, ProblemSeverities.Critical, null, Now, 1, null, "", "") { Region = "us" }.Completed()];
         var facets = SystemFacets.All.Select(facet => new FacetState(facet, [], [], facet == SystemFacets.Members ? full : [], []));
 
         var view = new OverviewReading(Now, ["eu", "us"], [.. facets], full, [], hasData: true).ViewFor(Rights.All, Everything);
@@ -218,7 +218,7 @@ public sealed class OverviewReadingTests
         new(name, "queue", SystemStates.Ok, depth, null) { System = SystemView.Own, Region = region };
 
     private static HealthProblem Unattended(SystemRow row) =>
-        new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, row.Name, Now, ((SystemQueue)row).Depth, null, row.Name, "") { Region = row.Region };
+        new HealthProblem(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, row.Name, Now, ((SystemQueue)row).Depth, null, row.Name, "") { Region = row.Region }.Completed();
 
     private static OverviewReading Reading(IReadOnlyList<SystemRow> rows, UnknownScope[]? unknown = null, IEnumerable<HealthProblem>? problems = null) => new(
         Now,

@@ -23,6 +23,19 @@ public sealed class RecordedScenarioTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Upgrade_SendsTheSameNotificationsAsARestart()
+    {
+        await using var restarted = new Replay(isViewed: false, restarts: true);
+        await using var upgraded = new Replay(isViewed: false, restarts: true) { Upgrades = true };
+
+        await restarted.RunAsync();
+        await upgraded.RunAsync();
+
+        Assert.NotEmpty(restarted.Notifications);
+        Assert.Equal(restarted.Notifications, upgraded.Notifications);
+    }
+
+    [Fact]
     public void Recordings_StayBelow3Megabytes() => Assert.InRange(Recording.Bytes, 1, 3_000_000);
 
     private static IEnumerable<string> FaultsOf(Score score, int run)

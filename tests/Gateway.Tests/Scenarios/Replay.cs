@@ -48,6 +48,13 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
     private List<Score> _scores = [];
     private DateTimeOffset _middle;
 
+    /// <summary>Whether the restart finds the alerts and incidents in the form of release 0.9.0.</summary>
+    public bool Upgrades { get; init; }
+
+    /// <summary>Each notification, without the ids and times that differ between two replays.</summary>
+    public IEnumerable<string> Notifications =>
+        _round.Posted.Select(alert => $"{alert.Rule} {alert.Problem.Subject} {alert.State} {alert.Problem.Since - _middle}").Order();
+
     public async Task<List<Score>> RunAsync()
     {
         _middle = _round.Now.AddSeconds(Half);
@@ -64,7 +71,7 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
             if (restarts && _round.Now == _middle)
             {
                 _round.Now += TimeSpan.FromSeconds(Downtime);
-                _round.Restart();
+                await RestartAsync();
             }
 
             await _round.RunAsync(1);
@@ -90,6 +97,18 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
 
     private static bool IsUnderway(Truth.Outage outage, double time) =>
         time >= outage.From && !(time > outage.Until + Aftermath);
+
+    private async Task RestartAsync()
+    {
+        if (Upgrades)
+        {
+            Assert.InRange(await _round.UpgradeAsync(), 5, int.MaxValue);
+        }
+        else
+        {
+            _round.Restart();
+        }
+    }
 
     private async Task OverrideAsync(string system, Truth.Override needed)
     {
@@ -131,7 +150,7 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
         var startedAt = _round.Now;
         var members = new Restarts();
         var faults = new FaultStarts();
-        return InjectedFaults.AreasOf(Systems, now => new JobRules.Facts(Systems(now)));
+        return StagedFaults.AreasOf(Systems, now => new JobRules.Facts(Systems(now)));
 
         SystemFacts Systems(DateTimeOffset now)
         {

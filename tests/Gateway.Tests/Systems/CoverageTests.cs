@@ -119,7 +119,8 @@ public sealed class CoverageTests(GuardedFixture gateways)
             await system.UntilAsync(view => view is { DormantAfterMs: > 0, ReadAt: not null });
             var picture = system.Watch.Picture;
             Assert.Null(picture.Coverage.Loss);
-            Assert.Contains("('sidekiq:mail')", CoverageFindings.Of(picture, await FiringAsync(system))?.Message);
+            var finding = CoverageFindings.Of(picture, await FiringAsync(system));
+            Assert.Contains("('sidekiq:mail')", finding?.Sentence(ProblemKinds.SystemUnreadable));
 
             // The edit ends the pause that follows a denial.
             await redis.SayAsync(Granted);

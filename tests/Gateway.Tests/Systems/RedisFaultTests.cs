@@ -93,7 +93,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
     }
 
     [RedisFact]
-    public async Task Replica_ThatIsDown_IsDownUnderLagToo_AndHasOnlyItsMembersProblem()
+    public async Task Replica_ThatIsDown_IsUnreachableUnderLagToo_AndHasOnlyItsMembersProblem()
     {
         await using var primary = await RedisServer.StartAsync();
         await using var replica = await RedisServer.StartAsync($"replicaof 127.0.0.1 {primary.Port}");
@@ -103,10 +103,10 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
         using var timeouts = gateways.UseProductionTimeouts();
         replica.Kill();
 
-        await system.RowsAsync<SystemLag>(rows => rows is [var row] && StateWords.Of(row) == "down");
+        await system.RowsAsync<SystemLag>(rows => rows is [var row] && row.State == SystemStates.Unreachable);
         await system.RowAsync<SystemMember>(replica.Address, row => row.Links?[primary.Address] == LinkStates.Down);
         Assert.Empty(Operations.Health.Rules.SystemRules.StuckReaders(new(system.Watch.Picture)));
-        var found = await gateways.Admin.ListSystemRowsAsync<SystemMember>(system.Watch.View.Name, search: "down");
+        var found = await gateways.Admin.ListSystemRowsAsync<SystemMember>(system.Watch.View.Name, search: "unreachable");
         Assert.Equal(replica.Address, Assert.Single(found.Items).Name);
     }
 
@@ -232,7 +232,8 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
         await redis.SayAsync("CONFIG SET maxmemory 8mb");
         await PolledAsync();
         await Assert.ThrowsAsync<RedisServerException>(() => redis.ExecuteAsync("SET", "large", new byte[10 << 20]));
-        await system.RowsAsync<SystemMember>(rows => rows is [{ State: SystemStates.Ok, RejectsWrites: { } why }] && why.Contains("rejected 1 write"));
+        await system.RowsAsync<SystemMember>(rows =>
+            rows is [{ State: SystemStates.RejectsWrites, RejectsWrites: { } why }] && why.Contains("rejected 1 write"));
         await RejectsAsync(system, SystemCauses.OutOfMemory, "maxmemory");
 
         // The second gateway can miss the polls with the lower limit. It would then count the rejection later, and share it.

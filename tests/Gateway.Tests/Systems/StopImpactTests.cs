@@ -31,7 +31,7 @@ public sealed class StopImpactTests
         var row = new BrokerStops(cluster, new(minimums, voters is null ? null : Ids(voters))).AddTo(Row("1"), 1);
 
         Assert.Equal((effect, tolerance), (row.IfStopped?.Effect, row.FaultTolerance));
-        Assert.True(RowStatus.AsLastKnown(row) is SystemMember { IfStopped: null, FaultTolerance: null });
+        Assert.True(RowProjector.AsLastKnown(row) is SystemMember { IfStopped: null, FaultTolerance: null });
 
         static int[] Ids(string digits) => [.. digits.Select(digit => digit - '0')];
     }

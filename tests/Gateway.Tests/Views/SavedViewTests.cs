@@ -62,7 +62,7 @@ public sealed class SavedViewTests(PermissionCluster cluster)
     [Fact]
     public void Overview_WithoutAccessToTheCluster_OmitsCustomAlertsOnItsMetrics()
     {
-        var alert = new HealthProblem(ProblemKinds.Custom, ProblemSeverities.Critical, "big quorate_state_bytes", DateTimeOffset.UnixEpoch, 1, null, "", "");
+        var alert = new HealthProblem(ProblemKinds.Custom, ProblemSeverities.Critical, "big quorate_state_bytes", DateTimeOffset.UnixEpoch, 1, null, "", "").Completed();
         var facets = SystemFacets.All.Select(facet => new FacetState(facet, [], [], [], [])).ToList();
         var reading = new OverviewReading(DateTimeOffset.UnixEpoch, [null], facets, [alert], [], hasData: true);
         var queues = new AccessGrant(AccessAreas.Queues, AccessLevels.Read);

@@ -32,7 +32,7 @@ public sealed class ViewScopeTests
     {
         var view = new ViewScope(new("orders", ["eu"], [SystemView.Own, "cache"], ["orders/"]));
 
-        Assert.Equal(isSelected, view.Includes(new HealthProblem(kind, ProblemSeverities.Warning, subject, Now, 1, null, "", "") { Region = region }));
+        Assert.Equal(isSelected, view.Includes(new HealthProblem(kind, ProblemSeverities.Warning, subject, Now, 1, null, "", "") { Region = region }.Completed()));
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class ViewScopeTests
     [InlineData("billing", ProblemSeverities.Critical, AlertStates.Resolved, false)]
     public void Alert_OutsideTheView_IsListedOnlyWhileItIsCritical(string queue, string severity, string state, bool isListed)
     {
-        var problem = new HealthProblem(ProblemKinds.DeadLetters, severity, queue, Now, 1, null, "", "");
+        var problem = new HealthProblem(ProblemKinds.DeadLetters, severity, queue, Now, 1, null, "", "").Completed();
 
         Assert.Equal(isListed, new ViewScope(new("orders", [], [], ["orders/"])).Lists(new AlertView("id", problem.Kind, state, problem, null)));
     }

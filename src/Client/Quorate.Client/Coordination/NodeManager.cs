@@ -37,10 +37,10 @@ internal sealed class NodeManager(QuorateClient client) : INodeManager
 
     public async Task<NodeHealth> CheckHealthAsync(string node, CancellationToken cancellation = default) =>
         await client.GetKeyAsync(Prefix + node, cancellation).OrNullAsync() is not null ? NodeHealth.Healthy
-        : (await client.GetClusterAsync(cancellation)).Nodes.FirstOrDefault(each => each.Id == node)?.Health switch
+        : (await client.GetClusterAsync(cancellation)).Nodes.FirstOrDefault(each => each.Id == node)?.Condition switch
         {
-            NodeHealths.Healthy => NodeHealth.Healthy,
-            NodeHealths.Lagging => NodeHealth.Degraded,
+            NodeConditions.Healthy => NodeHealth.Healthy,
+            NodeConditions.Behind or NodeConditions.CatchingUp => NodeHealth.Degraded,
             _ => NodeHealth.Offline,
         };
 

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Quorate.Common.Hosting;
 using Quorate.Node.Transport;
 
 namespace Quorate.Logs.Connections;
@@ -78,7 +79,7 @@ public sealed partial class ConnectionString
                 return TimeSpan.Zero;
             }
 
-            var milliseconds = Contracts.Quantity.Duration(this["dormant"] ?? "");
+            var milliseconds = Quantity.Duration(this["dormant"] ?? "");
             return milliseconds is >= 1000 and <= MaxDormantMs ? TimeSpan.FromMilliseconds((double)milliseconds) : null;
         }
     }

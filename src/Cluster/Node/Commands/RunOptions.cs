@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
+using Quorate.Common.Hosting;
 using Quorate.Contracts;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Transport;

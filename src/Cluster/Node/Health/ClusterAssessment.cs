@@ -1,3 +1,4 @@
+using Quorate.Common.Nodes;
 using Quorate.Contracts;
 using Quorate.Node.Hosting;
 
@@ -27,16 +28,8 @@ internal sealed record ClusterAssessment
 
     public int Voters { get; private init; }
 
-    public IEnumerable<LinkAssessment> MeasuredLinks => Links.Where(link => link.Quality != LinkQuality.Unmeasured);
-
-    public List<LinkEnds> UnmeasuredLinks() =>
-    [
-        .. Links.Where(link => link.Quality == LinkQuality.Unmeasured)
-            .Select(link => new LinkEnds(link.From.Value, link.To.Value)),
-    ];
-
     public QuorumOutlook Outlook() => QuorumOutlook.Of(
-        Leader?.Id.Value, (Voters / 2) + 1, Nodes, MeasuredLinks.Select(link => link.ToView()), UnmeasuredLinks());
+        Leader?.Id.Value, (Voters / 2) + 1, Nodes, [.. Links.Select(link => link.ToView())]);
 
     /// <param name="reports">One for each member.</param>
     /// <param name="electionTimeout">The longest that the nodes use.</param>

@@ -47,8 +47,14 @@ internal sealed record LinkAssessment(NodeId From, NodeId To)
     }
 
     /// <summary>Not for a link that is unmeasured.</summary>
-    public LinkView ToView() => new(
-        From.Value, To.Value, Quality == LinkQuality.Down ? LinkStates.Down : LinkStates.Up, null)
+    private string State => Quality switch
+    {
+        LinkQuality.Down => LinkStates.Down,
+        LinkQuality.Unmeasured => LinkStates.Unmeasured,
+        _ => LinkStates.Up,
+    };
+
+    public LinkView ToView() => new(From.Value, To.Value, State, null)
     {
         IsSlow = Quality == LinkQuality.Slow,
         ProbeRoundTripMs = RoundTrip?.TotalMilliseconds,

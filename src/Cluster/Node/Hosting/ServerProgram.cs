@@ -1,3 +1,4 @@
+using Quorate.Common.Hosting;
 using Quorate.Contracts;
 using Quorate.Node.Storage;
 

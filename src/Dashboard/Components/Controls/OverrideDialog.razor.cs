@@ -73,8 +73,8 @@ public partial class OverrideDialog(Clock clock)
 
     private string? SubjectHint => ProblemKindInfo.Of(_rule).About switch
     {
-        ProblemObject.Reader => Text["Override.GroupHint"],
-        ProblemObject.JobQueue => Text["Override.QueueHint"],
+        ObjectKind.Reader => Text["Override.GroupHint"],
+        ObjectKind.JobQueue => Text["Override.QueueHint"],
         _ => null,
     };
 

@@ -182,7 +182,7 @@ public sealed record MenuPage(
     /// <summary>Every problem is an alert too. Problems of the quorum count for the leaders, so that the topology counts each failed node once.</summary>
     /// <remarks>The inbox has its own badge.</remarks>
     public bool Has(string problemKind) => Path == Addresses.Alerts
-        || (Path == Addresses.Cluster && !ProblemKinds.IsExternal(problemKind))
+        || (Path == Addresses.Cluster && !ProblemKindInfo.Of(problemKind).IsAttached)
         || (Path != Addresses.Approvals
             && Path == (problemKind is ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter ? Addresses.Leaders : ProblemPlaces.PageOf(problemKind)));
 }

@@ -16,11 +16,10 @@ internal sealed class NetworkDrawing(Text text, Func<SystemMember, string> addre
 {
     /// <summary>The row of a node that the health rules have not evaluated.</summary>
     public static SystemMember RowOf(NodeView node) =>
-        new(node.Id, node.Role, NodeConditions.StateOf(node.Condition, hasQuorum: true), node.Address)
+        new(node.Id, node.Role, NodeConditions.StateOf(node.Condition), node.Address)
         {
             System = SystemView.Own,
             Node = node,
-            Condition = node.Condition,
         };
 
     public NetworkGroup Of(NetworkSource source)
@@ -75,11 +74,10 @@ internal sealed class NetworkDrawing(Text text, Func<SystemMember, string> addre
     private NetworkNode NodeOf(SystemMember row, NetworkSource source)
     {
         var standing = StandingOf(row, source);
-        var isFaulty = standing is not (null or MemberStandings.Voting) && row.Condition != NodeConditions.NotReachable;
+        var isFaulty = standing is not (null or MemberStandings.Voting) && row.State != SystemStates.NotReachable;
         var severity = isFaulty ? MemberStandings.SeverityOf(standing!) : row.Severity;
         var word = isFaulty ? text.Word("Standing", standing!) : text.State(StateWords.Of(row));
         var role = RoleOf(row, source);
-        var isDown = row is { State: SystemStates.Unreachable, Condition: not NodeConditions.NotReachable };
 
         // Without a quorum, no node of the cluster serves a write.
         var lacksQuorum = row.State == SystemStates.NoQuorum || source.Cluster is { HasQuorum: false, IsCutOff: false };
@@ -88,16 +86,15 @@ internal sealed class NetworkDrawing(Text text, Func<SystemMember, string> addre
         {
             Note = severity == RowSeverities.Healthy ? FactOf(row, role, source) : WithAge(word, row.Node),
             Leads = standing is null && row.Type is NodeRoles.Leader or "primary"
-                && row.State is not (SystemStates.Unknown or SystemStates.Unreachable),
-            IsDown = isDown,
-            IsAway = isDown || row.Condition is NodeConditions.Partitioned or NodeConditions.NotReachable,
+                && row is { State: not SystemStates.Unknown, IsSilent: false },
+            IsDown = row.IsDown,
+            IsAway = row.IsSilent || row.State == SystemStates.Partitioned,
             Attributes = new Dictionary<string, object?>
             {
                 ["data-testid"] = TestIdOf(row),
                 ["data-key"] = isOverview ? row.Name : row.Id,
                 ["data-role"] = row.Type,
-                ["data-health"] = row.Node?.Health,
-                ["data-condition"] = row.Condition,
+                ["data-condition"] = row.Node?.Condition,
                 ["data-state"] = row.State,
                 ["data-severity"] = severity,
             },

@@ -99,9 +99,34 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
 
     public void RenewAllowance() => _allowance = new();
 
-    public static SystemGap GapOf(string what, string why) => new(what, why.Length > 300 ? why[..300] + "…" : why, Denial().IsMatch(why));
+    /// <param name="why">The text of the server or of its client library.</param>
+    public static SystemGap GapOf(string what, string why, string kind = FailureKinds.Rejected) =>
+        new(what, why.Length > 300 ? why[..300] + "…" : why, Denial().IsMatch(why)) { Kind = kind };
 
-    public static SystemGap GapOf(string what, Exception error) => GapOf(what, error switch
+    public static SystemGap GapOf(string what, Exception error) => GapOf(what, ReasonOf(error), KindOf(error));
+
+    public static SystemGap TimeoutOf(string what) => GapOf(what, TimedOut, FailureKinds.TimedOut);
+
+    /// <param name="reason">Null if no response has arrived.</param>
+    public static SystemGap GapOrTimeout(string what, string? reason) => reason is null ? TimeoutOf(what) : GapOf(what, reason);
+
+    private static string KindOf(Exception error) => error switch
+    {
+        TimeoutException or OperationCanceledException => FailureKinds.TimedOut,
+        KafkaException { Error.Code: ErrorCode.Local_TimedOut or ErrorCode.RequestTimedOut } => FailureKinds.TimedOut,
+        RpcException { StatusCode: StatusCode.DeadlineExceeded } => FailureKinds.TimedOut,
+        RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure or ConnectionFailureType.Loading } =>
+            FailureKinds.Rejected,
+        RedisConnectionException or ObjectDisposedException or ServerUnreachableException or SocketException =>
+            FailureKinds.Unreachable,
+        KafkaException { Error.Code: ErrorCode.Local_Transport or ErrorCode.Local_AllBrokersDown or ErrorCode.Local_Resolve } =>
+            FailureKinds.Unreachable,
+        RpcException { StatusCode: StatusCode.Unavailable } => FailureKinds.Unreachable,
+        RedisServerException or KafkaException or RpcException => FailureKinds.Rejected,
+        _ => FailureKinds.Other,
+    };
+
+    private static string ReasonOf(Exception error) => error switch
     {
         TimeoutException or OperationCanceledException => TimedOut,
 
@@ -113,7 +138,7 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
         KafkaException kafka => KafkaConnection.CauseOf(kafka).Reason,
         RpcException { Status: var status } => status.DebugException?.GetBaseException().Message ?? status.Detail,
         _ => error.Message,
-    });
+    };
 
     /// <summary>Within a script, Redis reports a missing permission as a generic error.</summary>
     [GeneratedRegex(

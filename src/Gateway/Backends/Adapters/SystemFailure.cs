@@ -5,7 +5,8 @@ internal sealed class SystemFailure(SystemGap gap) : Exception($"{gap.Request}: 
     public static readonly ProblemKind Kind = new(
         ErrorCodes.SystemUnavailable,
         StatusCodes.Status424FailedDependency,
-        "The system is unavailable or denied the request");
+        "The system is unavailable or denied the request",
+        ("failure", typeof(string)));
 
     public SystemGap Gap => gap;
 

@@ -41,7 +41,7 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             var (name, status) = (NameOf(each.Member), each.Status);
             var own = alarms.FindAll(alarm => alarm.Contains($"memberID:{each.Member.ID} "));
             var role = each.Member.IsLearner ? NodeRoles.Learner : each == leader ? NodeRoles.Leader : each.IsStatusDenied ? "unknown" : NodeRoles.Follower;
-            var state = NodeConditions.StateOf(conditions[each] ?? NodeConditions.Healthy, hasQuorum: true);
+            var state = NodeConditions.StateOf(conditions[each] ?? NodeConditions.Healthy);
             if (each.IsReachable && own.Exists(alarm => alarm.Contains("NOSPACE")))
             {
                 state = SystemStates.Full;
@@ -49,7 +49,6 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
 
             reading.Rows.Add(new SystemMember(name, role, state, each.Host, null, status?.Version, status?.DbSize)
             {
-                Condition = state == SystemStates.Full ? null : conditions[each],
                 RejectsWrites = state == SystemStates.Full ? $"{name} is out of space (NOSPACE)." : null,
                 Cause = state == SystemStates.Full ? SystemCauses.NoSpace : null,
                 IfStopped = isProven && each.IsReachable ? IfStopped(voting.Contains(each), each == leader, spare) : null,
@@ -64,11 +63,7 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             else if (each != leader && !each.IsStatusDenied)
             {
                 // Without a row, an alert on the member's lag would end.
-                reading.Readers.Add(new(name, role, "log", "records", null, [])
-                {
-                    IsUnread = true,
-                    Condition = each.IsReachable ? null : NodeConditions.NotReachable,
-                });
+                reading.Readers.Add(new(name, role, "log", "records", null, []) { IsUnread = true });
             }
         }
 

@@ -126,7 +126,7 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
         {
             return await kafka.AskAsync(what, call);
         }
-        catch (SystemFailure failure) when (failure.Gap.Why.Contains("timed out", StringComparison.OrdinalIgnoreCase))
+        catch (SystemFailure failure) when (failure.Gap.Kind == FailureKinds.TimedOut)
         {
             _timeouts[what] = (failure.Gap, kafka.Time.GetTickCount() + TimeoutPauseMs);
             throw;

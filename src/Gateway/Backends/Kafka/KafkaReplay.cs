@@ -273,7 +273,7 @@ internal sealed class KafkaReplay(
             var (records, rest, errors) = await topics.FetchAsync(new(slices, limit, AheadKiB: 256));
             if (errors.Count > 0 || (records is [] && rest.Count == slices.Count))
             {
-                throw new SystemFailure(Budget.GapOf("Fetch", errors.Values.FirstOrDefault()?.Reason ?? Budget.TimedOut));
+                throw new SystemFailure(Budget.GapOrTimeout("Fetch", errors.Values.FirstOrDefault()?.Reason));
             }
 
             records = [.. records.Where(each => !RangesOf(each.Partition).Contains(each.Offset)).Take(count)];

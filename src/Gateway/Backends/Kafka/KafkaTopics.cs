@@ -113,7 +113,7 @@ internal sealed class KafkaTopics(KafkaClient kafka)
         if (found is { Records: [], Rest: [_, ..] })
         {
             throw new SystemFailure(
-                Budget.GapOf("Fetch", found.Errors.Values.FirstOrDefault()?.Reason ?? Budget.TimedOut));
+                Budget.GapOrTimeout("Fetch", found.Errors.Values.FirstOrDefault()?.Reason));
         }
 
         return [.. found.Records.OrderByDescending(each => (each.UnixMs, each.Offset)).Select(KafkaInspector.RawOf)];

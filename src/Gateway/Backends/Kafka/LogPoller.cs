@@ -130,7 +130,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
         var hasTimedOut = turn.Count > 0 && found.Rest.Count == turn.Count && found.Errors.Count == 0;
         if (hasTimedOut)
         {
-            var gap = new SystemGap("Fetch", Budget.TimedOut);
+            var gap = Budget.TimeoutOf("Fetch");
             reading.Gaps.Add(gap);
             reading.Failures.Add(new("Fetch", gap));
         }

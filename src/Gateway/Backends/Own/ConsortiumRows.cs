@@ -15,10 +15,9 @@ internal sealed class ConsortiumRows
         let row = new SystemMember(member.Name, ConsortiumRowNames.Member, state, member.Address ?? "", member.Organization, Bytes: now.State.Bytes)
         {
             Node = now.Nodes.FirstOrDefault(node => node.Id == member.Name),
-            Condition = ConditionOf(member, view),
             Links = NodeRows.LinksOf(member.Name, now),
         }
-        select WithStanding(row, view.StandingOf(member), SystemStates.Unreachable);
+        select WithStanding(row, member, view);
 
     public static SystemLeader Consensus(ConsortiumView view)
     {
@@ -51,31 +50,22 @@ internal sealed class ConsortiumRows
             {
                 BehindSeconds = isBehind ? Math.Max((now - _behindSince.GetOrAdd(member.Name, now)).TotalSeconds, 0) : 0,
                 IsAtLeast = isBehind,
-                Condition = ConditionOf(member, view),
             };
-            rows.Add(WithStanding(row, standing, SystemStates.Stopped));
+            rows.Add(WithStanding(row, member, view));
         }
 
         return rows;
     }
 
-    /// <summary>The conditions that are more specific than the row's state and problem.</summary>
-    private static string? ConditionOf(ConsortiumMemberView member, ConsortiumView view)
+    private static SystemRow WithStanding(SystemRow row, ConsortiumMemberView member, ConsortiumView view)
     {
-        if (view.StandingOf(member) == MemberStandings.CatchingUp)
-        {
-            return NodeConditions.CatchingUp;
-        }
-
-        return view.ConditionOf(member) == NodeConditions.NotReachable ? NodeConditions.NotReachable : null;
-    }
-
-    private static SystemRow WithStanding(SystemRow row, string standing, string stateIfAway)
-    {
+        var standing = view.StandingOf(member);
         return standing switch
         {
             MemberStandings.Voting => row,
-            MemberStandings.Stopped or MemberStandings.Unreachable => row with { State = stateIfAway },
+            _ when view.ConditionOf(member) == NodeConditions.NotReachable => row with { State = SystemStates.NotReachable },
+            MemberStandings.Stopped or MemberStandings.Unreachable => row with { State = SystemStates.Down },
+            MemberStandings.CatchingUp => Alerting(ProblemKinds.MemberMissingVotes) with { State = SystemStates.CatchingUp },
             MemberStandings.DoubleSigned => Alerting(ProblemKinds.DoubleSigning),
             MemberStandings.Diverged => Alerting(ProblemKinds.StateDiverged),
             _ => Alerting(ProblemKinds.MemberMissingVotes),

@@ -92,7 +92,7 @@ internal sealed class OwnCluster(
         view.Name, "lock", [.. view.Holders.Select(each => each.Owner)], view.Waiters.Count, view.Holders.Min(each => each.ExpiresAt)) with { Lock = view };
 
     private SystemQueue RowOf(QueueView view) =>
-        new(view.Name, "queue", SystemStates.Ok, view.Ready + view.Delayed, view.OldestEnqueuedAt)
+        new(view.Name, "queue", SystemStates.Ok, view.Ready, view.OldestEnqueuedAt)
         {
             Queue = view,
             Trend = trends.Of(view.Name, null),

@@ -155,7 +155,7 @@ internal sealed class LeasedSubscription(ConnectionString address, string[] subs
             var read = await input.ReadAsync(_byte, cancel);
             if (read == 0 || line.Length > MaxLine)
             {
-                throw new IOException($"{Budget.Unreachable} The connection was lost.");
+                throw new ServerUnreachableException("The connection was lost.");
             }
 
             line.Append((char)_byte[0]);

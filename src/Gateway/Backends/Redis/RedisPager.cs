@@ -146,7 +146,7 @@ internal sealed class RedisPager(RedisServers redis)
             _header = "";
             return await TryScriptAsync(server, script, keys, arguments);
         }
-        catch (SystemFailure failure) when (failure.Gap.Why != Budget.TimedOut)
+        catch (SystemFailure failure) when (failure.Gap.Kind != FailureKinds.TimedOut)
         {
             _deniedAt = RedisServers.IsUnavailable(failure.Gap) ? redis.Time.GetUtcNow() : _deniedAt;
             return null;

@@ -83,7 +83,7 @@ internal static class RedisProbe
     {
         var host = server[..server.LastIndexOf(':')].Trim('[', ']');
         var port = int.TryParse(server[(server.LastIndexOf(':') + 1)..], out var number) && number is > 0 and <= IPEndPoint.MaxPort ? number
-            : throw new IOException($"{Budget.Unreachable} Its port is not valid.");
+            : throw new ServerUnreachableException("Its port is not valid.");
         Socket? socket = null;
         string? rejection = null;
         try
@@ -102,16 +102,15 @@ internal static class RedisProbe
         catch (Exception error)
         {
             socket?.Dispose();
-            if (error is SocketException or AuthenticationException)
+            if (error is SocketException)
             {
-                var why = rejection;
-                if (error is SocketException)
-                {
-                    // Windows ends its messages with a period, and Linux does not.
-                    why = $"{Budget.Unreachable} {error.Message.TrimEnd('.')}.";
-                }
+                // Windows ends its messages with a period, and Linux does not.
+                throw new ServerUnreachableException($"{error.Message.TrimEnd('.')}.", error);
+            }
 
-                throw new IOException(why ?? "The TLS handshake failed. Check whether the server uses TLS.", error);
+            if (error is AuthenticationException)
+            {
+                throw new IOException(rejection ?? "The TLS handshake failed. Check whether the server uses TLS.", error);
             }
 
             throw;

@@ -44,7 +44,7 @@ internal sealed partial class RedisTopology
             reading.Readers.Add(new(replica.Address, "replica", group.Key!, "bytes", IsInSync(replica) ? 1 : 0, parts)
             {
                 IsUnread = parts is [] && !isDown,
-                Condition = isDown ? NodeConditions.Down : null,
+                IsDown = isDown,
             });
         }
     }

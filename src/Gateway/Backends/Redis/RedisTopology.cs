@@ -160,7 +160,7 @@ internal sealed partial class RedisTopology(ConnectionString address, RedisServe
         }
     }
 
-    private static bool IsNetworkFailure(SystemGap gap) => gap.Why == Budget.TimedOut || gap.Why.StartsWith(Budget.Unreachable, StringComparison.Ordinal);
+    private static bool IsNetworkFailure(SystemGap gap) => gap.Kind is FailureKinds.TimedOut or FailureKinds.Unreachable;
 
     /// <summary>The name that Sentinel has for it, or else the slots or the address of its primary.</summary>
     public string? GroupOf(RedisNode server)

@@ -109,7 +109,7 @@ internal sealed class LeaderLog
             if (entry.Periods is not [] && row.Leader != entry.Leader)
             {
                 var former = entry.Leader ?? entry.Change?.Former;
-                var isDown = members.Exists(each => each.Name == former && each.State == SystemStates.Unreachable);
+                var isDown = members.Exists(each => each.Name == former && each.IsSilent);
                 entry.Change = new(at, former, isDown ? SystemStates.Unreachable : null, 1);
             }
 

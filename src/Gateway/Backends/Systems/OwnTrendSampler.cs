@@ -41,7 +41,7 @@ internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, Tre
 
         // A reader that was stuck can be reset, which is no consumption.
         var position = reader.Parts.Sum(part => part.Position);
-        var isStuck = reader.State is SystemStates.Stopped or SystemStates.Stalled;
+        var isStuck = reader.IsHalted;
         var reading = new TrendReading(reader.Behind, null, position) { Basis = isStuck ? ~position : 1, IsStuck = isStuck };
         return (reader.Name, reader.Reads, reading);
     }

@@ -72,7 +72,7 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
 
     public static IEnumerable<SystemRow> WorstFirst(IEnumerable<SystemRow> rows) =>
         rows.OrderByDescending(row => SystemStates.Rank(row.State)).ThenBy(row => row.State == SystemStates.Stopped)
-            .ThenByDescending(row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Unconsumed)
+            .ThenByDescending(row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Waiting)
             .ThenByDescending(row => (row as SystemQueue)?.Depth);
 
     /// <summary>The picture that follows this one after a poll.</summary>

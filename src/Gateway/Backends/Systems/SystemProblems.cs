@@ -10,15 +10,18 @@ internal static class SystemProblems
     public static readonly ProblemKind[] OfReads =
         [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, NotFound, Unavailable];
 
-    public static RefusedRequestException Of(SystemGap gap) =>
-        new(new ProblemResult(Unavailable, $"{gap.Request}{(gap.IsDenied ? SystemGap.DeniedMark : " failed: ")}{gap.Why}"));
+    public static RefusedRequestException Of(SystemGap gap)
+    {
+        var outcome = gap.IsDenied ? "is denied" : "failed";
+        return new(new ProblemResult(Unavailable, $"{gap.Request} {outcome}: {gap.Why}").With("failure", gap.Kind));
+    }
 
     /// <summary>A system allows nothing at a gateway that cannot read its connection string.</summary>
     public static RefusedRequestException OfMissingAllow(SystemView system, string value)
     {
         if (system.Kind == SystemSet.Unknown)
         {
-            return new(new ProblemResult(Unavailable, SystemSet.WhyUnknown));
+            return new(new ProblemResult(Unavailable, SystemSet.WhyUnknown).With("failure", FailureKinds.Other));
         }
 
         return new(new ProblemResult(NotAllowed, $"The connection string of '{system.Name}' does not include allow={value}."));

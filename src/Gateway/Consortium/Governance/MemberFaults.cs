@@ -13,25 +13,25 @@ internal sealed class MemberFaults(ConsortiumHost host, ChangeFeed feed) : IFaul
     /// <returns>Null if the member behaves correctly, or runs elsewhere.</returns>
     public static string? FaultOf(LocalConsortium members, string name) =>
         !members.Names.Contains(name) ? null
-        : members.IsStopped(name) ? NodeHealths.Stopped
+        : members.IsStopped(name) ? InjectedFaults.Stopped
         : members.Find(name)?.Misbehavior switch
         {
             null or Misbehavior.None => null,
-            Misbehavior.Isolate => NodeHealths.Isolated,
+            Misbehavior.Isolate => InjectedFaults.Isolated,
             var other => JsonNamingPolicy.SnakeCaseLower.ConvertName(other.Value.ToString()),
         };
 
     public Task<NodeFault?> StopAsync(string id, string? reason, CancellationToken cancel) =>
-        ActAsync(id, fault => fault != NodeHealths.Stopped, () => _members.StopAsync(id), "stopped", Notice.Warning, reason);
+        ActAsync(id, fault => fault != InjectedFaults.Stopped, () => _members.StopAsync(id), "stopped", Notice.Warning, reason);
 
     public Task<NodeFault?> StartAsync(string id, string? reason, CancellationToken cancel) =>
-        ActAsync(id, fault => fault == NodeHealths.Stopped, () => _members.StartAsync(id), "started", Notice.Info, reason);
+        ActAsync(id, fault => fault == InjectedFaults.Stopped, () => _members.StartAsync(id), "started", Notice.Info, reason);
 
     public Task<NodeFault?> IsolateAsync(string id, string? reason, CancellationToken cancel) => ActAsync(
-        id, fault => fault is not (NodeHealths.Stopped or NodeHealths.Isolated), () => Set(id, Misbehavior.Isolate), "isolated", Notice.Warning, reason);
+        id, fault => fault is not (InjectedFaults.Stopped or InjectedFaults.Isolated), () => Set(id, Misbehavior.Isolate), "isolated", Notice.Warning, reason);
 
     public Task<NodeFault?> HealAsync(string id, string? reason, CancellationToken cancel) =>
-        ActAsync(id, fault => fault is not (null or NodeHealths.Stopped), () => _members.StartAsync(id), "healed", Notice.Info, reason);
+        ActAsync(id, fault => fault is not (null or InjectedFaults.Stopped), () => _members.StartAsync(id), "healed", Notice.Info, reason);
 
     public async Task<MemberFault?> MisbehaveAsync(string id, string behavior, string? reason)
     {
@@ -48,7 +48,7 @@ internal sealed class MemberFaults(ConsortiumHost host, ChangeFeed feed) : IFaul
 
         var node = await ActAsync(
             id,
-            fault => fault == NodeHealths.Stopped ? throw new InvalidArgumentException("id", $"'{id}' is stopped. Start it first.") : fault != behavior,
+            fault => fault == InjectedFaults.Stopped ? throw new InvalidArgumentException("id", $"'{id}' is stopped. Start it first.") : fault != behavior,
             () => Set(id, kind),
             "misbehaving",
             Notice.Warning,
@@ -84,7 +84,7 @@ internal sealed class MemberFaults(ConsortiumHost host, ChangeFeed feed) : IFaul
                 feed.Report(DateTimeOffset.UtcNow, new Notice($"system.node.{what}", severity, id, message));
             }
 
-            return new NodeFault(id, FaultOf(_members, id) is (NodeHealths.Stopped or NodeHealths.Isolated) and var state ? state : "running");
+            return new NodeFault(id, FaultOf(_members, id) is (InjectedFaults.Stopped or InjectedFaults.Isolated) and var state ? state : "running");
         }
         finally
         {

@@ -32,14 +32,14 @@ internal static class AlertEntries
     {
         var problem = AlertOutcome.Of(alert).Problem;
         var code = alert.Ending.LeavesCondition() ? "alert.ended" : "alert.resolved";
-        return CodedMessage.Of(code, problem).Measured(alert.Peak?.At ?? end, end)
+        return AlertMessages.Of(code, problem).Measured(alert.Peak?.At ?? end, end)
             .ToEvent(end, Resolved, ProblemSeverities.Info, problem.Subject, problem.Kind);
     }
 
     private static CodedMessage StartMessageOf(AlertView alert, DateTimeOffset? firedAt)
     {
         var problem = alert.Problem;
-        var message = CodedMessage.Of("alert.fired", problem);
+        var message = AlertMessages.Of("alert.fired", problem);
 
         // A problem without a peak has no figures.
         if (alert.Peak is not { } peak)

@@ -32,7 +32,12 @@ internal sealed partial class AlertKeeper
 
             // The record has the description with which the alert fired: a stalled group may since have lost its last consumer.
             var isProvisional = peak?.Value == problem.Value && !firing.Contains(key);
-            peaks[key] = isProvisional && peak is not null ? peak with { Message = problem.Message } : peak;
+            if (isProvisional && peak is not null)
+            {
+                peak = peak with { Message = problem.Message, Detail = problem.Detail, Evidence = problem.Evidence };
+            }
+
+            peaks[key] = peak;
         }
 
         _peaks = peaks;
@@ -88,7 +93,7 @@ internal sealed partial class AlertKeeper
         if (verdict is null && problem.Kind == ProblemKinds.NoSpareVoter && !Cluster.HasLeader)
         {
             // No alert ends without a quorum, and this one must not keep counting the voters from before the outage.
-            problem = problem with { Message = "The spare voters cannot be counted without a leader." };
+            problem = problem.With(new() { Quorum = new() });
         }
 
         return view with { Problem = problem with { Since = alert.Problem.Since, Severity = alert.Problem.Severity } };

@@ -56,9 +56,9 @@ internal static class GroupedNotification
 
     public static Notification Test(string account, string region, AlertOrigin origin, DateTimeOffset now)
     {
-        var problem = new HealthProblem(
-            ProblemKinds.Custom, ProblemSeverities.Info, "test", now, null, null, $"{account} is testing this channel.", "No action is needed.")
-        { Region = region };
+        var message = $"{account} is testing this channel.";
+        var test = HealthProblems.Of(ProblemKinds.Custom, ProblemSeverities.Info, ProblemTarget.OfSubject(ProblemKinds.Custom, "test"), now);
+        var problem = test.With(new() { Recorded = new(message, message) }) with { Advice = "No action is needed.", Region = region };
         return Describe(ProblemGrouping.Group([problem])[0], [new(Server.Platform.Records.RecordRow.KeyOf(now.UtcTicks), "test", AlertStates.Firing, problem, null)], origin);
     }
 
@@ -102,7 +102,7 @@ internal static class GroupedNotification
             return errors.Select(each => $"{owner}Error{WordsOf(each)}");
         }
 
-        return errors.Select(each => $"{owner}Error of {Finding.Many(each.Count, noun)}{WordsOf(each)}");
+        return errors.Select(each => $"{owner}Error of {Counts.Many(each.Count, noun)}{WordsOf(each)}");
 
         // A pattern such as "HTTP <*> from <*>" does not say what has failed.
         static string WordsOf(AlertError error) =>
@@ -137,7 +137,7 @@ internal static class GroupedNotification
             $"{owner}It began at {Time(lead.Problem.BeganAt)} and ended at {Time(lead.ResolvedAt)}.",
             .. due[0].EpisodeCount > 1 ? new[] { Invariant($"{owner}The incident has had {due[0].EpisodeCount:N0} episodes.") } : [],
             .. endings.Distinct().Take(MaxDetails),
-            .. lead.Problem is { Info.DetailIsError: true, Detail: { } detail } ? new[] { $"{owner}Error: {detail}" } : [],
+            .. lead.Problem.Evidence.Error is { } detail ? new[] { $"{owner}Error: {detail}" } : [],
             .. ErrorsOf(lead, owner).Take(MaxOutcomes),
             .. repairs.TakeLast(isShared ? MaxDetails : MaxOutcomes),
         ];
@@ -156,9 +156,11 @@ internal static class GroupedNotification
     {
         var (isResolved, all, cause) = (alerts[0].State == AlertStates.Resolved, group.All.ToList(), group.Cause);
         var region = all.TrueForAll(problem => problem.Region == cause.Region) ? cause.Region : null;
-        var summary = isResolved ? Located(cause) + (all.Count > 1 ? Invariant($" ({all.Count - 1:N0} more resolved with it)") : "")
-            : region is not null && group.Message.StartsWith($"{region}: ", StringComparison.Ordinal) ? group.Message[(region.Length + 2)..]
-            : group.Message;
+        var summary = group.Summary(Tense.Present, isLocated: region is null);
+        if (isResolved)
+        {
+            summary = Located(cause) + (all.Count > 1 ? Invariant($" ({all.Count - 1:N0} more resolved with it)") : "");
+        }
 
         // The reported alerts come first, because they are the news.
         var further = alerts.Select(alert => alert.Problem).UnionBy(all, KeyOf).Where(problem => KeyOf(problem) != KeyOf(cause)).ToList();

@@ -101,7 +101,7 @@ internal static class OverrideEndpoints
         Require("name", OverrideScope.IsPossibleFor(rule.Kind), "is a rule about the whole cluster. Change the rule itself");
         RequireMatch(match);
         var info = ProblemKindInfo.Of(rule.Kind);
-        if (match == AlertOverrideMatches.OneObject && info is { IsAttached: true, About: not ProblemObject.System })
+        if (match == AlertOverrideMatches.OneObject && info is { IsAttached: true, About: not ObjectKind.System })
         {
             var hasSystem = subject.Split('/', 2) is [not "", not ""];
             Require("subject", hasSystem, "must be a system, a slash and the object's name, such as cache/bull:mail");

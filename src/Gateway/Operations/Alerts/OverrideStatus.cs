@@ -48,9 +48,9 @@ internal sealed class OverrideStatus(
 
     private static IEnumerable<ProblemTarget> AttachedOf(ProblemKindInfo info, SystemFacts facts) => info.About switch
     {
-        ProblemObject.JobQueue => facts.Rows<SystemQueue>().Where(row => row.Jobs is not null).Select(ProblemTarget.Of),
-        ProblemObject.Reader => facts.Rows<SystemLag>().Select(ProblemTarget.Of),
-        ProblemObject.Conflict =>
+        ObjectKind.JobQueue => facts.Rows<SystemQueue>().Where(row => row.Jobs is not null).Select(ProblemTarget.Of),
+        ObjectKind.Reader => facts.Rows<SystemLag>().Select(ProblemTarget.Of),
+        ObjectKind.Conflict =>
             facts.Rows<SystemLock>().Concat<SystemRow>(facts.Rows<SystemLeader>()).Concat(facts.Rows<SystemMember>())
                 .Select(ProblemTarget.Of),
         _ => from system in facts.Systems
@@ -84,10 +84,10 @@ internal sealed class OverrideStatus(
         (_, ProblemKinds.TasksUnattended) => cluster.Peek(state => taskQueues.Range(state)).Select(queue => queue.Name),
         (_, ProblemKinds.ChannelFailing) => channels.Refresh().All.Select(channel => channel.View.Name),
         (ClusterFacts own, _) => own.Topology.Nodes.Select(node => node.Id),
-        (ConsortiumFacts own, _) when info.About == ProblemObject.Link => own.Links.Select(link => link.Name),
+        (ConsortiumFacts own, _) when info.About == ObjectKind.Link => own.Links.Select(link => link.Name),
         (ConsortiumFacts own, _) => own.Members.Select(member => member.Name),
-        (ReplicationRules.Facts own, _) when info.About == ProblemObject.Replica => own.Replicas.Select(each => each.Id),
-        (ReplicationRules.Facts own, _) when info.About == ProblemObject.Region => own.View.Regions.Select(each => each.Id),
+        (ReplicationRules.Facts own, _) when info.About == ObjectKind.Replica => own.Replicas.Select(each => each.Id),
+        (ReplicationRules.Facts own, _) when info.About == ObjectKind.Region => own.View.Regions.Select(each => each.Id),
         (ReplicationRules.Facts own, _) => own.Chunks.Select(each => each.Node),
         (GatewayFacts { Redis.Address: { } address }, ProblemKinds.RedisAway) => [address],
         (GatewayFacts own, ProblemKinds.GatewayMissing or ProblemKinds.GatewayStalled) =>

@@ -122,11 +122,7 @@ internal static class RuleEndpoints
             request.ForMs ?? (long?)current?.After.TotalMilliseconds ?? 0,
             // Without an expression of its own, a built-in rule follows that of later versions.
             expression == builtIn?.Expression ? null : expression,
-            request.Enabled ?? current?.Enabled ?? true)
-        {
-            KeepsGrace = request.KeepsGrace ?? current?.KeepsGrace ?? false,
-        };
-        Require("keepsGrace", builtIn is not null || !written.KeepsGrace, "applies only to a built-in rule");
+            request.Enabled ?? current?.Enabled ?? true);
         Names.RequireText("advice", written.Advice, Names.MaxBytes);
         Names.RequireText("expression", written.Expression ?? "", MaxExpressionBytes);
         Durations.Require("forMs", written.ForMs, 0, DayMs);
@@ -189,7 +185,6 @@ internal static class RuleEndpoints
                 : AlertRuleStatuses.Active,
             StatusDetail = obstacle ?? (replacesBuiltIn ? ReplacesBuiltIn : null),
             Runbook = origin.RunbookOf(rule.Kind, context.Request),
-            KeepsGrace = rule.KeepsGrace,
             Defaults = selector is null ? DefaultsOf(HealthRules.All.First(builtIn => builtIn.Name == rule.Name)) : null,
         };
     }

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Operations.Evaluation;
 
@@ -68,7 +69,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         using var packed = new MemoryStream();
         using (var compressor = new GZipStream(packed, CompressionLevel.Optimal))
         {
-            JsonSerializer.Serialize(compressor, stored, ContractJson.Options);
+            JsonSerializer.Serialize(compressor, stored, StoredJson.Lenient);
         }
 
         return packed.ToArray();
@@ -92,7 +93,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         where TRow : SystemRow
     {
         using var json = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
-        var stored = JsonSerializer.Deserialize<Stored<TRow>>(json, ContractJson.Options)!;
+        var stored = JsonSerializer.Deserialize<Stored<TRow>>(json, StoredJson.Lenient)!;
         List<TRow> rows =
             [.. stored.Rows.Concat(stored.Elections ?? []).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)];
         return new(new FacetState(stored.Facet, rows, stored.Unknown, stored.Problems, stored.Systems), stored.Topology);

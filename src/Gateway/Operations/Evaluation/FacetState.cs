@@ -34,7 +34,7 @@ internal sealed record FacetState(
     /// <summary>Orders rows by severity. Among equals, a wave of failures comes first, and then the largest.</summary>
     public static long Weight(SystemRow row)
     {
-        var size = row switch { SystemQueue queue => queue.Unconsumed, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
+        var size = row switch { SystemQueue queue => queue.Waiting, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
         var rank = RankOf(row.Severity, (row as SystemQueue)?.Failures);
         return ((long)rank << SizeBits) + Math.Clamp(size ?? 0, 0, (1L << SizeBits) - 1);
     }
@@ -118,7 +118,7 @@ internal sealed record FacetState(
         RecordedAt = RecordedAt,
         Topologies = Topologies,
         Dormant = Dormancy.Summarize(Rows),
-        NotReachable = Rows.Count(row => row is { State: SystemStates.Unreachable, Condition: NodeConditions.NotReachable }),
+        NotReachable = Rows.Count(row => row.State == SystemStates.NotReachable),
         Elections = CountElections(),
     };
 

@@ -75,7 +75,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     {
         var verdicts = VerdictsOf(facet);
         return systems.All.Skip(1).SelectMany(watch => Evaluate(
-            Complete(Dormancy.WorstOf(watch.Picture, facet), watch.Picture), UnknownOf(watch, facet), verdicts));
+            Dormancy.WithoutDormantGroups(Dormancy.WorstOf(watch.Picture, facet), watch.Picture), UnknownOf(watch, facet), verdicts, watch.Picture));
     }
 
     /// <summary>Evaluates some lag rows of one attached system.</summary>
@@ -83,23 +83,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     {
         var watch = readers is [var first, ..] ? systems.Find(first.System) : null;
         var unknown = watch is null ? null : UnknownOf(watch, SystemFacets.Lag);
-        return [.. Evaluate(readers, unknown, VerdictsOf(SystemFacets.Lag)).Cast<SystemLag>()];
+        return [.. Evaluate(readers, unknown, VerdictsOf(SystemFacets.Lag), watch?.Picture).Cast<SystemLag>()];
     }
-
-    /// <summary>A server with a rival primary or with corrupt data responds normally, so only the conflict shows that it has failed.</summary>
-    public static IEnumerable<SystemRow> WithConflicts(IEnumerable<SystemRow> rows, IEnumerable<SystemRow> conflicts)
-    {
-        var parties = conflicts.OfType<SystemConflict>().Where(each => each.Type is "two_primaries" or "corrupt_member")
-            .SelectMany(each => each.Type == "two_primaries" ? each.Claims : [each.Name]).ToHashSet();
-        return rows.Select(row => row.State == SystemStates.Ok && IsParty(row) ? row with { State = SystemStates.Conflict } : row);
-
-        bool IsParty(SystemRow row) =>
-            row is SystemLeader { Leader: { } leader } ? parties.Contains(leader) : row is SystemMember && parties.Contains(row.Name);
-    }
-
-    /// <summary>Adds what the other rows of a system say about these.</summary>
-    private IEnumerable<SystemRow> Complete(IEnumerable<SystemRow> rows, SystemPicture picture) =>
-        WithConflicts(Dormancy.WithoutDormantGroups(rows, picture), picture.Rows[SystemFacets.Conflicts]);
 
     private FacetState Evaluate(string facet)
     {
@@ -128,7 +113,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         {
             scopes.Add(UnknownOf(watch, facet));
             var picture = watch.Picture;
-            rows.AddRange(Evaluate(Complete(picture.Rows[facet], picture), scopes[^1], verdicts));
+            rows.AddRange(Evaluate(Dormancy.WithoutDormantGroups(picture.Rows[facet], picture), scopes[^1], verdicts, picture));
         }
 
         return new FacetState(
@@ -139,26 +124,21 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             [.. watches.Select(watch => Dormancy.ViewOf(watch.Picture) with { Region = Id })]);
     }
 
-    private IEnumerable<SystemRow> Evaluate(IEnumerable<SystemRow> rows, UnknownScope? unknown, ILookup<string?, Verdict> verdicts)
+    private IEnumerable<SystemRow> Evaluate(
+        IEnumerable<SystemRow> rows, UnknownScope? unknown, ILookup<string?, Verdict> verdicts, SystemPicture? system = null)
     {
         foreach (var read in rows.Select(Dormancy.Mark))
         {
             var link = read is SystemLag { System: SystemView.Own, Type: OwnCluster.Link } lag ? lag : null;
             var ofRegions = link is null ? [] : verdicts[null].Where(verdict => Affects(verdict.Problem, link));
-            var row = RowStatus.WithAlerts(read.Region is null && Id is not null ? read with { Region = Id } : read, [.. verdicts[read.Id], .. ofRegions]);
-            if (row is SystemLeader { State: SystemStates.Ok } && SystemCauses.IsOfServer(row.Cause))
-            {
-                // The server's own row reports the fault. Its leadership is intact.
-                row = row with { Severity = RowSeverities.Info };
-            }
-
             var isKnown = link is null
                 ? unknown is null or { Reason: UnknownReasons.Partial }
                 : link.State == SystemStates.Stopped || (HasQuorum(link.Name) && HasQuorum(link.Reads));
 
             // The nodes report their lag themselves, so it needs neither a quorum nor the mirror.
             isKnown |= read is SystemLag { Node: not null } && own.Unknown is not null;
-            yield return isKnown ? row : RowStatus.AsLastKnown(row);
+            var row = read.Region is null && Id is not null ? read with { Region = Id } : read;
+            yield return RowProjector.Project(row, verdicts[read.Id].Concat(ofRegions), isKnown, system);
         }
     }
 
@@ -166,7 +146,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     private static bool Affects(HealthProblem problem, SystemLag link) => problem.Kind switch
     {
         ProblemKinds.RegionAway => problem.Subject == link.Name || problem.Subject == link.Reads,
-        ProblemKinds.RegionBehind => problem.Subject == link.Name && problem.Detail == link.Reads,
+        ProblemKinds.RegionBehind => problem.Subject == link.Name && problem.Evidence.Replication?.From == link.Reads,
         _ => false,
     };
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Stored;
 using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Operations.Evaluation;
@@ -31,7 +32,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
         failure ??= isWatched ? null : (await CopyAsync(region, SystemFacets.Members, isWatched)).Failure;
         return failure is null ? state! : new FacetState(
             facet,
-            [.. (state?.Rows ?? []).Select(RowStatus.AsLastKnown)],
+            [.. (state?.Rows ?? []).Select(RowProjector.AsLastKnown)],
             [new UnknownScope(SystemView.Own, region, UnknownReasons.Unreachable, failure, readAt)],
             state?.Problems ?? [],
             [.. (state?.Systems ?? []).Select(system => system with { Freshness = SystemFreshness.Down, Gaps = [new($"Region {region}", failure)] })]);
@@ -96,7 +97,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
         request.Headers[ElectionsHeader] = bool.TrueString;
         var answer = await elsewhere.AskAsync(region, request, Timeout, CancellationToken.None, CallerElsewhere.Monitor);
         return answer.Status == StatusCodes.Status200OK
-            ? JsonSerializer.Deserialize<T>(answer.Body.Span, ContractJson.Options)!
+            ? JsonSerializer.Deserialize<T>(answer.Body.Span, StoredJson.Lenient)!
             : throw new RefusedRequestException(new ProblemResult(ApiProblems.RegionUnavailable, $"The gateway of {region} returned status {answer.Status}."));
     }
 

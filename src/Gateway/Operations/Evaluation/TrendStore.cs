@@ -5,6 +5,7 @@ using Quorate.Node.Hosting;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
 using Quorate.Server.Platform.Records;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Operations.Evaluation;
 

@@ -1,4 +1,4 @@
-using static Quorate.Gateway.Operations.Health.Finding;
+using static Quorate.Common.Problems.Counts;
 
 namespace Quorate.Gateway.Operations.Health;
 

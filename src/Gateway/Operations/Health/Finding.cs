@@ -1,6 +1,5 @@
 using Quorate.Gateway.Backends.Systems.Assessment;
 using Quorate.Server.Platform.Metrics;
-using static System.FormattableString;
 
 namespace Quorate.Gateway.Operations.Health;
 
@@ -8,8 +7,7 @@ namespace Quorate.Gateway.Operations.Health;
 /// <param name="Since">Null if the facts do not say: the problem then dates from its first finding.</param>
 /// <param name="Measure">What the rule's threshold compares, unless that is the value.</param>
 internal readonly record struct Finding(
-    ProblemTarget Target, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null,
-    double? Measure = null)
+    ProblemTarget Target, ProblemEvidence Evidence, double? Value = null, DateTimeOffset? Since = null, double? Measure = null)
 {
     /// <summary>The longest that routine work delays an alert.</summary>
     public static readonly TimeSpan MaxGrace = TimeSpan.FromSeconds(TrendTrack.MaxDrainSeconds);
@@ -49,9 +47,6 @@ internal readonly record struct Finding(
     /// </summary>
     public FailureTimes? Failures { get; init; }
 
-    /// <summary>What the message calls one of <see cref="Failures"/>.</summary>
-    public string FailureNoun { get; init; } = "failure";
-
     /// <summary>When the condition began to hold, if the rule first waited for a confirmation.</summary>
     public DateTimeOffset? SuspectedAt { get; init; }
 
@@ -71,14 +66,10 @@ internal readonly record struct Finding(
     /// Reports a growing backlog, since the rise began. While the trend is undecided, an alert continues.
     /// </summary>
     public static Finding OfGrowth(
-        ProblemTarget target, string message, long? backlog, RowTrend? trend, DateTimeOffset now) =>
-        new(target, message, backlog)
+        ProblemTarget target, ProblemEvidence evidence, long? backlog, RowTrend? trend, DateTimeOffset now) =>
+        new(target, evidence, backlog)
         {
             IsUnknown = trend?.GrowthPerSecond is null,
             SuspectedAt = now.AddSeconds(-TrendJudge.MinRise),
         };
-
-    public static string Many(long count, string thing) => Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
-
-    public static string Waits(long count, string thing) => $"{Many(count, thing)} {(count == 1 ? "is" : "are")} waiting";
 }

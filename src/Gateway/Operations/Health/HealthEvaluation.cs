@@ -79,7 +79,7 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
             return false;
         }
 
-        var problem = new HealthProblem(answer.Kind, "", key.Subject, after, null, null, "", "");
+        var problem = HealthProblems.Of(answer.Kind, "", ProblemTarget.OfSubject(answer.Kind, key.Subject), after);
         return !answer.IsUnknown(problem) && answer.Facts!.ReadAt(problem) > after;
     }
 

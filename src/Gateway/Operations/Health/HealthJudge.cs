@@ -142,18 +142,16 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
 
     private static HealthProblem ProblemOf(HealthRule rule, Finding found, DateTimeOffset since)
     {
-        var target = found.Target.For(rule.Kind);
         var isRaised = found.IsCritical && rule.Severity == ProblemSeverities.Warning;
         var severity = isRaised ? ProblemSeverities.Critical : rule.Severity;
-        var advice = CauseAdvice.For(rule.Kind, rule.Advice, found.Cause, found.Detail);
-        return new(rule.Kind, severity, target.Subject, since, found.Value, found.Detail, found.Message, advice)
+        var problem = HealthProblems.Of(rule.Kind, severity, found.Target, since).With(found.Evidence) with
         {
+            Value = found.Value,
             Cause = found.Cause,
             IsAtLeast = found.IsValueAtLeast,
             Unreadable = found.Unreadable,
-            Facet = target.Facet,
-            Target = target,
         };
+        return problem with { Advice = CauseAdvice.For(rule.Kind, rule.Advice, problem.SpecificCause) };
     }
 
     /// <summary>A delay continues while its rule cannot tell whether the problem persists.</summary>

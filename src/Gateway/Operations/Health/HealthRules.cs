@@ -58,9 +58,6 @@ internal sealed record HealthRule(
 
     public bool Enabled { get; init; } = true;
 
-    /// <inheritdoc cref="AlertRuleView.KeepsGrace"/>
-    public bool KeepsGrace { get; init; }
-
     /// <summary><see cref="RuleOverrides.For(HealthRule, ProblemTarget)"/> applies them to an object.</summary>
     public IReadOnlyList<AlertOverrideView> Overrides { get; init; } = [];
 
@@ -89,8 +86,7 @@ internal sealed record HealthRule(
                 return false;
             }
 
-            return Expression == info.Expression
-                || (KeepsGrace && Threshold.Parse(Expression)?.IsWithin(Threshold.DefaultOf(Kind)) == true);
+            return Expression == info.Expression || Threshold.Parse(Expression)?.IsWithin(Threshold.DefaultOf(Kind)) == true;
         }
     }
 }

@@ -58,7 +58,6 @@ internal static class RuleBook
             After = TimeSpan.FromMilliseconds(written.ForMs),
             Advice = written.Advice,
             Enabled = written.Enabled,
-            KeepsGrace = written.KeepsGrace,
         };
     }
 }

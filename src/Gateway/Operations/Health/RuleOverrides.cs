@@ -44,10 +44,10 @@ internal static class RuleOverrides
         // The number in this expression only hands large backlogs over to queue_abandoned.
         if (rule.Kind == ProblemKinds.QueueUnattended)
         {
-            return applied with { Floor = limit, KeepsGrace = true };
+            return applied with { Floor = limit };
         }
 
-        return applied with { Expression = (preset with { Limit = limit }).Text, KeepsGrace = true };
+        return applied with { Expression = (preset with { Limit = limit }).Text };
     }
 
     /// <inheritdoc cref="For(HealthRule, ProblemTarget)"/>

@@ -200,8 +200,13 @@ internal static class HistoryEndpoints
             _ => true,
         });
         return Export.Of(
-            context, kind, RowTypes[kind], rows.Select(row => row.Read<JsonElement>()),
+            context, kind, RowTypes[kind], rows.Select(JsonOf),
             () => ListGaps.Within(gaps.All.Concat(eventIds.Gaps), range.From, range.To));
+
+        // An alert is stored in a form of its own.
+        JsonElement JsonOf(RecordRow row) => kind == RecordKinds.Alert
+            ? JsonSerializer.SerializeToElement(row.Read<AlertView>(), ApiJson.Options)
+            : row.Read<JsonElement>();
 
         bool ReadsEvent(RecordRow row)
         {

@@ -4,6 +4,7 @@ using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Operations.Archive;
 using Quorate.Server.Platform.Permissions;
 using Quorate.Server.Platform.Records;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Operations.History;
 
@@ -58,7 +59,7 @@ internal sealed class Pictures(string region, string gateway)
             };
 
             IEnumerable<T> All<T>(string prefix) =>
-                things.Where(pair => pair.Value is not null && pair.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(pair => pair.Value!.Value.Deserialize<T>(ContractJson.Options)!);
+                things.Where(pair => pair.Value is not null && pair.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(pair => pair.Value!.Value.Deserialize<T>(StoredJson.Lenient)!);
         }
 
         return null;
@@ -80,7 +81,7 @@ internal sealed class Pictures(string region, string gateway)
             .. conflicts.Select(
                 each => ($"conflict/{each.Id}", new PastConflict(each.Id, each.Collection, each.Key, each.Writers))),
         ];
-        var things = all.ToDictionary(each => each.Name, each => JsonSerializer.Serialize(each.Thing, ContractJson.Options));
+        var things = all.ToDictionary(each => each.Name, each => JsonSerializer.Serialize(each.Thing, StoredJson.Lenient));
         if (now.UtcTicks / TimeSpan.TicksPerHour != _begunAt.UtcTicks / TimeSpan.TicksPerHour || _chainBytes > MaxChainBytes)
         {
             (_before, _begunAt, _chainBytes, _place) = ([], now, 0, 0);

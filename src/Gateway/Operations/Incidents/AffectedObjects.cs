@@ -23,8 +23,8 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
         entry.Kind != IncidentEntryKinds.Alert && KeysOf(entry).Any(Includes) && !IsOverrideOfOthers(entry);
 
     /// <summary>Whether an entry is the start or the end of an alert about one of the objects.</summary>
-    public bool AreAlertedBy(IncidentEntry entry) => entry.Event is { Kind: "alert", Who: { } kind } item
-        && KeysOf(ProblemTarget.Parse(kind, item.Subject), null) is [var key, ..]
+    public bool AreAlertedBy(IncidentEntry entry) => entry.Event is { Kind: "alert", Who: not null } item
+        && KeysOf(AlertMessages.ProblemOf(item).Target, null) is [var key, ..]
         && Includes(key with { Region = item.Region });
 
     private static ObjectKey[] KeysOf(HealthProblem problem)

@@ -55,7 +55,7 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
         group alert by KeyOf(alert.Problem) into same
         let worst = same.Aggregate(default(AlertPeak), (peak, alert) => AlertOutcome.Worst(alert.Problem, peak, alert.Peak))
         let shown = same.MaxBy(alert =>
-            (alert.ResolvedAt is null, !NodeCauses.IsCutOff(alert.Problem), alert.Peak == worst, alert.ResolvedAt))!
+            (alert.ResolvedAt is null, !alert.Problem.IsCutOff, alert.Peak == worst, alert.ResolvedAt))!
         select shown.Problem with { Since = same.Min(alert => alert.Problem.Since) });
 
     /// <summary>Whether an incident from a file or from another gateway has everything that a gateway relies on.</summary>

@@ -20,9 +20,7 @@ internal static class IncidentEntries
         };
 
         // An alert's event has the kind of its problem in Who. Only in these two kinds of events is Who an account.
-        var system = change is { Kind: "alert", Who: { } problem }
-            ? ProblemTarget.Parse(problem, change.Subject).System
-            : SystemView.Own;
+        var system = change.Kind == "alert" ? AlertMessages.ProblemOf(change).Object.System : SystemView.Own;
         var actor = change.Kind is "audit" or "annotation" ? change.Who : null;
         return new(kind, IncidentRelations.Nearby, system, actor, change with { Id = change.At.ToUnixTimeMilliseconds(), Region = region });
     }

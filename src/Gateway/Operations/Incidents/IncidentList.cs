@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.Extensions;
 using Quorate.Gateway.Operations.Views;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Stored;
 using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Operations.Incidents;
@@ -147,7 +148,7 @@ internal sealed class IncidentList(IncidentStore store, IncidentArchive archive,
         var answer = await elsewhere.AskAsync(region, request, RemoteTimeout, context.RequestAborted, CallerElsewhere.Of(context));
         return answer.Status switch
         {
-            StatusCodes.Status200OK => JsonSerializer.Deserialize<T>(answer.Body.Span, ContractJson.Options),
+            StatusCodes.Status200OK => JsonSerializer.Deserialize<T>(answer.Body.Span, StoredJson.Lenient),
             StatusCodes.Status404NotFound => null,
             var status => throw new RefusedRequestException(
                 new ProblemResult(ApiProblems.RegionUnavailable, $"The gateway of {region} returned status {status}.")),

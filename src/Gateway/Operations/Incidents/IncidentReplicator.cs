@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Operations.Incidents;
 
@@ -36,7 +37,7 @@ internal sealed partial class IncidentReplicator(
     {
         try
         {
-            return JsonSerializer.Deserialize<Incident>(json, ContractJson.Options) is var incident && Incident.IsIntact(incident) ? incident : null;
+            return JsonSerializer.Deserialize<Incident>(json, StoredJson.Lenient) is var incident && Incident.IsIntact(incident) ? incident : null;
         }
         catch (JsonException)
         {

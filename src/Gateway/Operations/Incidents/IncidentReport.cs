@@ -128,11 +128,11 @@ internal static partial class IncidentReport
         return rows.Select(row => Row(alert.Problem.Subject, Time(evidence.At), row.Item1, row.Item2));
 
         static string SizeOf(AlertPrefix prefix) =>
-            Health.Finding.Many(prefix.Keys, "key") + (prefix.Bytes is { } bytes ? Invariant($", about {bytes:N0} bytes") : "");
+            Counts.Many(prefix.Keys, "key") + (prefix.Bytes is { } bytes ? Invariant($", about {bytes:N0} bytes") : "");
     }
 
     private static IEnumerable<string> ErrorsOf(AlertView alert) =>
-        alert.Problem is { Info.DetailIsError: true, Detail: { } detail }
+        alert.Problem.Evidence.Error is { } detail
             ? [Row(alert.Problem.Subject, null, detail, null)]
             : alert.Errors?.Select(each =>
                 Row(alert.Problem.Subject, Invariant($"{each.Count:N0}"), each.Error, each.Example)) ?? [];

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Quorate.Gateway.Operations.Alerts;
 using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Operations.Incidents;
 
@@ -43,7 +44,7 @@ internal sealed partial class IncidentStore : IIncidentLookup, IDisposable
     {
         var path = Path.Combine(regions.First.Options.DataDirectory, "incidents.json");
         (_file, _archive, _time) =
-            (new(path, [], error => FileFailed(logger, path, error.Message), json: ContractJson.Options), archive, time);
+            (new(path, [], error => FileFailed(logger, path, error.Message), json: StoredJson.Lenient), archive, time);
         _all = _file.Value.FindAll(stored => Incident.IsIntact(stored?.Incident));
         if (_all.Count < _file.Value.Count)
         {
@@ -67,7 +68,7 @@ internal sealed partial class IncidentStore : IIncidentLookup, IDisposable
     /// <summary>The version of the live topic.</summary>
     public long Version => Interlocked.Read(ref _version);
 
-    public static byte[] JsonOf(Incident incident) => Serialized.GetValue(incident, each => JsonSerializer.SerializeToUtf8Bytes(each, ContractJson.Options));
+    public static byte[] JsonOf(Incident incident) => Serialized.GetValue(incident, each => JsonSerializer.SerializeToUtf8Bytes(each, StoredJson.Lenient));
 
     /// <param name="id">The id of an incident or of one of its alerts.</param>
     public StoredIncident? Find(string id) =>

@@ -36,7 +36,7 @@ internal sealed class IncidentSummaries(IncidentTracker tracker, IncidentStore s
             problem with { Since = firing[Incident.KeyOf(problem)].Min() };
     }
 
-    private static bool NamesNodes(ProblemGroup group) => group.Cause.Info.About == ProblemObject.Log;
+    private static bool NamesNodes(ProblemGroup group) => group.Cause.Info.About == ObjectKind.Log;
 
     private static List<AlertView> AlertsOf(IEnumerable<AlertView> alerts, string? region, string node) =>
     [

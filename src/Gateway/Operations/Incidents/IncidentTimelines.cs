@@ -74,7 +74,9 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
 
         // A lock's holder can have acquired it in the moment that ended the previous incident.
         bool IsOwn(EventView item) => (item.At > period.From && item.At < period.To)
-            || (item.Code == "lock.granted" && details.Alerts.Any(alert => alert.Problem.Detail == item.Who));
+            || (item.Code == "lock.granted" && details.Alerts.Any(alert => IsHolder(item.Who, alert.Problem)));
+
+        static bool IsHolder(string? owner, HealthProblem problem) => problem.Evidence.Lock?.Holders?.Contains(owner) == true;
 
         // An open alert lists only the documents that are still blocked.
         AlertView WithAllDocuments(AlertView alert) => alert with { Evidence = incident.EvidenceOf(alert) };

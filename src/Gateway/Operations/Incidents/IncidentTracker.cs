@@ -100,7 +100,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         var found = region.Evaluation.Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem);
         var unconfirmed = region.Alerts.Where(alert => alert is { Fires: true, IsEnding: false })
             .Select(alert => alert.Record.View.Problem)
-            .Where(problem => problem.Detail is not (NodeHealths.Stopped or NodeHealths.Unreachable));
+            .Where(problem => problem.Evidence.Node?.Condition is not (NodeConditions.Down or NodeConditions.NotReachable));
         return [.. found.Concat(unconfirmed).Where(ProblemGrouping.IsFailedNode).Select(problem => problem.Subject)];
     }
 

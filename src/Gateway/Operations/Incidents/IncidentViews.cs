@@ -87,9 +87,9 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
     {
         ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter => group.Nodes.Count > 0,
         ProblemKinds.SystemAway or ProblemKinds.RegionAway => group.Consequences.Count > 0 || group.Cause.Cause is not null,
-        ProblemKinds.LockAwaited => group.Cause.Detail is not null,
+        ProblemKinds.LockAwaited => group.Cause.Evidence.Lock?.HolderCount > 0,
         _ when group.Cause.Info.IsDiagnosis => true,
-        var kind => group.Cause.Cause is { } cause && cause != kind,
+        _ => group.Cause.Cause is not null,
     };
 
     private AlertView Complete(Incident incident, AlertView stored, Rights rights)
@@ -111,12 +111,12 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
     private ProblemGroupView ViewOf(ProblemGroup group, int count, bool isOver)
     {
         var cause = regions.Options.AreOff ? group.Cause with { Region = null } : group.Cause;
-        var message = (group with { Members = [.. Enumerable.Repeat(cause, count)] }).Message;
+        var message = (group with { Members = [.. Enumerable.Repeat(cause, count)] }).Summary(new Tense(IsPast: isOver));
         return new ProblemGroupView(
             group.Key,
             group.Severity,
             group.Since,
-            isOver ? AlertOutcome.InPastTense(message, cause) : message,
+            message,
             count,
             [.. group.Members.Take(OverviewComposer.ListedProblems)],
             group.Consequences.Count,

@@ -2,6 +2,7 @@ using Quorate.Gateway.Operations.Overview;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Live;
 using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Stored;
 using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Operations.Incidents;
@@ -84,7 +85,7 @@ internal sealed class RemoteOpenIncidents(RegionSet regions, RegionsElsewhere el
                 return Missing($"The gateway of {region} returned status {answer.Status}.");
             }
 
-            return JsonSerializer.Deserialize<OpenIncidentsView>(answer.Body.Span, ContractJson.Options)!;
+            return JsonSerializer.Deserialize<OpenIncidentsView>(answer.Body.Span, StoredJson.Lenient)!;
         }
         catch (Exception error) when (error is RefusedRequestException or JsonException)
         {

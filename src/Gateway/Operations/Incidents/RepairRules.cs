@@ -49,7 +49,7 @@ internal static class RepairRules
             return false;
         }
 
-        if (problem.Info.About == ProblemObject.JobQueue)
+        if (problem.Info.About == ObjectKind.JobQueue)
         {
             return action.About == ActionObject.JobQueue && RepairsJobs(applied, problem);
         }
@@ -116,7 +116,7 @@ internal static class RepairRules
     {
         var action = applied.Action;
         var kind = problem.Kind;
-        if (RetryWave.IsIn(problem) && (applied.JobState ?? action.UsualState) == problem.Detail)
+        if (RetryWave.IsIn(problem) && (applied.JobState ?? action.UsualState) == problem.FailingState)
         {
             return action.SelectsJobs;
         }

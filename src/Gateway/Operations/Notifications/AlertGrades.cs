@@ -43,11 +43,11 @@ internal static class AlertGrades
 
     public static bool HasWorsened(HealthProblem before, HealthProblem now) => !Cover(With(null, before), now);
 
-    /// <returns>Null unless the cause justifies a message. The cause of some kinds only repeats the kind.</returns>
+    /// <returns>Null unless the cause justifies a message.</returns>
     public static string? CauseOf(HealthProblem problem)
     {
         var counts = problem.Severity == ProblemSeverities.Critical || problem.Cause == SystemCauses.RecordsLost;
-        return counts && problem.Cause != problem.Kind ? problem.Cause : null;
+        return counts ? problem.Cause : null;
     }
 
     /// <summary>Tells the messages of one alert apart, in keys that detect duplicates.</summary>

@@ -6,9 +6,9 @@ internal static class ErrorTexts
     public static AlertView Remove(AlertView alert)
     {
         var plain = alert with { Problem = Remove(alert.Problem), Errors = null };
-        if (alert is { Peak: { } peak, Problem.Info.DetailIsError: true })
+        if (alert.Peak is { Evidence.Error: not null } peak)
         {
-            plain = plain with { Peak = peak with { Detail = null } };
+            plain = plain with { Peak = peak with { Detail = null, Evidence = peak.Evidence with { Error = null } } };
         }
 
         if (alert.Group is not { } group)
@@ -20,6 +20,7 @@ internal static class ErrorTexts
         return plain with { Group = group with { Cause = Remove(group.Cause), Alerts = [.. members] } };
     }
 
-    private static HealthProblem Remove(HealthProblem problem) =>
-        problem.Info.DetailIsError ? problem with { Detail = null } : problem;
+    private static HealthProblem Remove(HealthProblem problem) => problem.Evidence.Error is null
+        ? problem
+        : problem with { Detail = null, Evidence = problem.Evidence with { Error = null } };
 }

@@ -82,7 +82,7 @@ internal static partial class HttpDelivery
         {
             ["summary"] = Inert(alert.Problem.Message),
             ["description"] = Inert(alert.Problem.Advice),
-            ["detail"] = ProblemErrors.Of(alert.Problem) is { } error ? Inert(error) : null,
+            ["detail"] = alert.Problem.Evidence.Error is { } error ? Inert(error) : null,
             ["error"] = alert is { PayloadsHidden: null, Errors: [var first, ..] } ? Inert(first.Error) : null,
             ["group"] = alert.Group is { Size: > 1 } group ? Inert(group.Summary) : null,
             ["incident_url"] = alert.Group?.IncidentUrl,

@@ -52,7 +52,7 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
         _ => Alerts[0].State,
     };
 
-    private string? Error => Alerts[0] is { State: AlertStates.Firing } first && ProblemErrors.Of(first.Group?.Cause ?? first.Problem) is { } error
+    private string? Error => Alerts[0] is { State: AlertStates.Firing } first && (first.Group?.Cause ?? first.Problem).Evidence.Error is { } error
         ? $"Detail: {error}"
         : null;
 

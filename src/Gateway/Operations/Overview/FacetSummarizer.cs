@@ -42,7 +42,7 @@ internal static class FacetSummarizer
             rows.Count(row => RowSeverities.IsTroubled(row.Severity)),
             facet switch
             {
-                SystemFacets.Members => known.Count(IsDown),
+                SystemFacets.Members => known.Count(row => row.IsDown),
                 SystemFacets.Leaders => known.Count(row => row is SystemLeader { Leader: null }),
                 SystemFacets.Conflicts => known.Count,
                 SystemFacets.Lag => worstLag,
@@ -53,8 +53,8 @@ internal static class FacetSummarizer
         {
             IsAtLeast = facet == SystemFacets.Lag && IsWorstLagABound(active, worstLag),
             Growth = growth is [] ? null : growth.Sum(),
-            Inactive = Math.Max(depth - (queues.Sum(queue => queue.Unconsumed) ?? 0), 0),
-            NotReachable = known.Count(row => row is SystemMember { Condition: NodeConditions.NotReachable }),
+            Inactive = Math.Max(depth - (queues.Sum(queue => queue.Waiting) ?? 0), 0),
+            NotReachable = known.Count(row => row is SystemMember { State: SystemStates.NotReachable }),
             DeadLetters = known.Sum(DeadLettersOf) ?? 0,
             DormantDeadLetters = known.Where(HasDormantFailures).Sum(DeadLettersOf) ?? 0,
             DeadLettersUnavailable = known.Count(row => row is SystemQueue { Jobs.Failed: null }),
@@ -109,7 +109,7 @@ internal static class FacetSummarizer
     private static double? ValueOf(SystemRow row) => row switch
     {
         SystemLock held => held.Waiters,
-        SystemQueue queue => queue.Unconsumed,
+        SystemQueue queue => queue.Waiting,
         SystemLag { IsAtLeast: true, BehindSeconds: <= 0 } => null,
         SystemLag lag => Math.Round(lag.BehindSeconds, 3),
         _ => null,
@@ -147,17 +147,12 @@ internal static class FacetSummarizer
             _ => ChangedAt(row),
         })
     {
-        Word = StateWords.Of(row),
-        Condition = row.Condition,
         Links = (row as SystemMember)?.Links,
         DeadLetters = DeadLettersOf(row),
         Failures = (row as SystemQueue)?.Failures,
         IsAtLeast = row is SystemLag { IsAtLeast: true, BehindSeconds: > 0 } or SystemQueue { IsAtLeast: true },
         GrowthPerSecond = ((row as SystemQueue)?.Trend ?? (row as SystemLag)?.Trend)?.GrowthPerSecond,
     };
-
-    private static bool IsDown(SystemRow row) =>
-        row is { State: SystemStates.Unreachable, Condition: not NodeConditions.NotReachable };
 
     private static bool HasDormantFailures(SystemRow row) =>
         row.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) == true;

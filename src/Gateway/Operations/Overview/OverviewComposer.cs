@@ -99,11 +99,11 @@ internal static class OverviewComposer
     {
         var open = sources.Where(source => source.System == SystemView.Own)
             .Select(source => source.Facets[SystemFacets.Conflicts].Known).DefaultIfEmpty().Max();
-        var message = $"{(open == 1 ? "1 document conflict is" : $"{open} document conflicts are")} waiting to be resolved.";
+        var evidence = new ProblemEvidence { Replication = new() { Conflicts = open } };
         return from each in problems
                let isNotice = each.Problem.Kind == ProblemKinds.ConflictsOpen
                where !isNotice || open > 0
-               select isNotice ? each with { Problem = each.Problem with { Message = message, Value = open } } : each;
+               select isNotice ? each with { Problem = each.Problem.With(evidence) with { Value = open } } : each;
     }
 
     private static List<ProblemGroupView> GroupProblems(IEnumerable<CountedProblem> problems) =>

@@ -194,11 +194,14 @@ internal static class ProblemScope
     /// Represents an unlisted problem like this one. Without a subject, only callers who may read the whole area see it. A subject that determines the
     /// system or the rule is kept.
     /// </summary>
-    public static HealthProblem Placeholder(HealthProblem like) =>
-        like with
+    public static HealthProblem Placeholder(HealthProblem like)
+    {
+        var placeholder = like with { Value = null, IncidentId = null };
+        if (like.Target is { Rule: not null } or { IsAttached: true })
         {
-            Subject = like.Target is { Rule: not null } or { IsAttached: true } ? like.Subject : null,
-            Value = null,
-            IncidentId = null,
-        };
+            return placeholder;
+        }
+
+        return placeholder with { Subject = null, Object = ProblemTarget.WholeCluster.For(like.Kind).ToObject() };
+    }
 }

@@ -63,8 +63,8 @@ internal sealed class ViewScope(SavedView definition)
         var names = NameLabels.Select(label => target.Series?.Labels.GetValueOrDefault(label)).OfType<string>().ToList();
         return problem.Info.About switch
         {
-            ProblemObject.Series => names.Count == 0 || names.Exists(Matches),
-            ProblemObject.Reader or ProblemObject.JobQueue => Matches(target.Name) || Matches(target.Source),
+            ObjectKind.Series => names.Count == 0 || names.Exists(Matches),
+            ObjectKind.Reader or ObjectKind.JobQueue => Matches(target.Name) || Matches(target.Source),
 
             // The conflicts of an attached system can concern whole servers, so prefixes do not apply to them.
             _ => problem.Info.IsAttached || _prefixes.Sees(problem),

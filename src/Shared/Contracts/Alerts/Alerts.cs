@@ -100,6 +100,11 @@ public sealed record AlertView(
 /// <param name="Message">The problem's message at that time.</param>
 public sealed record AlertPeak(DateTimeOffset At, double Value, string? Detail, string Message)
 {
+    private static readonly ProblemEvidence NoEvidence = new();
+
+    /// <summary>The problem's evidence at that time.</summary>
+    public ProblemEvidence Evidence { get => field ?? NoEvidence; init; }
+
     /// <summary>The problem's failures at that time; absent if it had none. A new wave begins a new peak.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RecentFailures? Failures { get; init; }
@@ -190,10 +195,6 @@ public sealed record AlertRuleView(string Name, string Expression, long ForMs, s
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
 
-    /// <summary>True if the rule still waits during routine work although its threshold has been relaxed.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool KeepsGrace { get; init; }
-
     /// <summary>The overrides that the caller may read, by subject. Present only in the list of rules, if there are any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AlertOverrideView>? Overrides { get; init; }
@@ -229,12 +230,7 @@ public static class AlertRuleStatuses
 /// <param name="Enabled">Whether the rule is evaluated.</param>
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
 public sealed record PutAlertRuleRequest(
-    string Severity, string Advice, long? ForMs = null, string? Expression = null, bool? Enabled = null)
-{
-    /// <inheritdoc cref="UpdateAlertRuleRequest.KeepsGrace"/>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? KeepsGrace { get; init; }
-}
+    string Severity, string Advice, long? ForMs = null, string? Expression = null, bool? Enabled = null);
 
 /// <summary>Changes the given members of a rule. A new rule needs an expression, a severity and advice.</summary>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
@@ -247,15 +243,7 @@ public sealed record PutAlertRuleRequest(
 /// <param name="Enabled">Whether the rule is evaluated. Default for a new rule: true.</param>
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
 public sealed record UpdateAlertRuleRequest(
-    string? Severity = null, string? Advice = null, long? ForMs = null, string? Expression = null, bool? Enabled = null)
-{
-    /// <summary>
-    /// Whether a built-in rule with a relaxed threshold still waits during routine work, so that the change cannot cause
-    /// more alerts. Default for a new rule: false.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? KeepsGrace { get; init; }
-}
+    string? Severity = null, string? Advice = null, long? ForMs = null, string? Expression = null, bool? Enabled = null);
 
 /// <summary>A metric that a custom rule can use.</summary>
 /// <param name="Name">The name, as in <c>/metrics</c>. A name that ends in <c>_total</c> is evaluated as a rate per second.</param>

@@ -25,35 +25,8 @@ public static class NodeConditions
 
     internal static readonly string[] All = [Healthy, Behind, CatchingUp, Partitioned, NoQuorum, Down, NotReachable];
 
-    /// <returns>One of <see cref="NodeHealths"/>.</returns>
-    internal static string HealthOf(string condition) => condition switch
-    {
-        Healthy => NodeHealths.Healthy,
-        Behind or CatchingUp => NodeHealths.Lagging,
-        Partitioned or NoQuorum => NodeHealths.Isolated,
-        _ => NodeHealths.Unreachable,
-    };
-
-    /// <summary>For a node that an earlier release has described.</summary>
-    internal static string OfHealth(string health) => health switch
-    {
-        NodeHealths.Healthy => Healthy,
-        NodeHealths.Lagging => CatchingUp,
-        NodeHealths.Isolated => Partitioned,
-        _ => Down,
-    };
-
-    /// <returns>One of <see cref="SystemStates"/>, for the node's row in the list of members.</returns>
-    internal static string StateOf(string condition, bool hasQuorum) => condition switch
-    {
-        Down or NotReachable => SystemStates.Unreachable,
-        _ when !hasQuorum => SystemStates.NoQuorum,
-        Healthy => SystemStates.Ok,
-        CatchingUp => SystemStates.CatchingUp,
-        Behind => SystemStates.Slow,
-        Partitioned => SystemStates.Stalled,
-        _ => SystemStates.NoQuorum,
-    };
+    /// <returns>One of <see cref="SystemStates"/>. A row calls a healthy node <c>ok</c>, like any other object.</returns>
+    internal static string StateOf(string condition) => condition == Healthy ? SystemStates.Ok : condition;
 }
 
 /// <summary>A snapshot that the leader is sending to a node.</summary>

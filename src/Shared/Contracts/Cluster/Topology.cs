@@ -32,7 +32,7 @@ public static partial class Routes
 /// How many more voters may fail before writes stop; 0 when the next failure can stop them or they have stopped. It
 /// considers the links that an election needs.
 /// </param>
-/// <param name="Links">The links that the nodes have measured. The others are in <c>unmeasuredLinks</c>.</param>
+/// <param name="Links">Each direction between two nodes.</param>
 /// <param name="FaultInjectionEnabled">Whether nodes can be stopped and isolated through <c>/api/v1/lab</c>.</param>
 public sealed record Topology(
     DateTimeOffset At,
@@ -50,10 +50,6 @@ public sealed record Topology(
     IReadOnlyList<PartitionView> Partitions,
     bool FaultInjectionEnabled)
 {
-    /// <summary>The links about which no node reports. Absent without any.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<LinkEnds>? UnmeasuredLinks { get; init; }
-
     /// <summary>Whether <c>faultTolerance</c> is an upper bound, because it relies on unmeasured links.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsToleranceAtMost { get; init; }
@@ -85,7 +81,7 @@ public sealed record Topology(
     internal IEnumerable<LinkView> BrokenLinks()
     {
         var healthy = Nodes.Where(node => node.Condition == NodeConditions.Healthy).Select(node => node.Id).ToList();
-        return Links.Where(link => !link.CarriesElection && healthy.Contains(link.From) && healthy.Contains(link.To));
+        return Links.Where(link => link.IsBroken && healthy.Contains(link.From) && healthy.Contains(link.To));
     }
 
     /// <summary>The size of the replicated state and its quota.</summary>
@@ -166,7 +162,7 @@ public sealed record EnvironmentBadge(string Name, string Color);
 
 /// <summary>One node.</summary>
 /// <param name="Role">One of <see cref="NodeRoles"/>.</param>
-/// <param name="Health">One of <see cref="NodeHealths"/>. <c>condition</c> is more specific.</param>
+/// <param name="Condition">The node's state. The current values are <see cref="NodeConditions"/>.</param>
 /// <param name="LastContactMs">
 /// Milliseconds since this node's last contact with the leader (0 on the leader itself) or, if it does not respond,
 /// with any peer; null if unknown.
@@ -193,7 +189,7 @@ public sealed record NodeView(
     string Region,
     string Role,
     bool Voter,
-    string Health,
+    string Condition,
     long Term,
     long CommitIndex,
     long AppliedIndex,
@@ -218,13 +214,6 @@ public sealed record NodeView(
     /// <summary>Whether the node's wall clock differs from the others by more than the allowed offset.</summary>
     public bool IsClockOff => Math.Abs(WallClockAheadMs ?? 0) > ClockBudgetMs;
 
-    /// <summary>The node's state. The current values are <see cref="NodeConditions"/>.</summary>
-    public string Condition
-    {
-        get => field ?? NodeConditions.OfHealth(Health);
-        init;
-    }
-
     /// <summary>When the condition began; absent for a healthy node, and if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ConditionSince { get; init; }
@@ -232,7 +221,7 @@ public sealed record NodeView(
     /// <summary>Whether the node is a voter that keeps up with the leader, and so counts for the fault tolerance.</summary>
     public bool CanTakeOver
     {
-        get => _canTakeOver ?? (Voter && Health == NodeHealths.Healthy);
+        get => _canTakeOver ?? (Voter && Condition == NodeConditions.Healthy);
         init => _canTakeOver = value;
     }
 
@@ -262,6 +251,13 @@ public sealed record NodeView(
     /// <summary>Whether the node has not responded since this gateway started. Its term and indexes are then 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStatusUnknown { get; init; }
+
+    /// <summary>Whether the node is down because fault injection has stopped it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStopped { get; init; }
+
+    /// <summary>Whether the node does not respond to this gateway.</summary>
+    internal bool IsSilent => Condition is NodeConditions.Down or NodeConditions.NotReachable;
 
     /// <summary>Whether fault injection has isolated the node. Only the gateway that runs the node knows this.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -321,7 +317,8 @@ public sealed record LinkView(string From, string To, string State, double? Roun
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Since { get; init; }
 
-    internal bool CarriesElection => State == LinkStates.Up && !IsSlow;
+    /// <summary>Whether the link is known not to carry an election.</summary>
+    internal bool IsBroken => State is LinkStates.Down or LinkStates.Cut || IsSlow;
 }
 
 public sealed record RegionNodes(string Id, IReadOnlyList<string> Nodes);
@@ -338,23 +335,6 @@ public static class NodeRoles
     public const string Offline = "offline";
 }
 
-public static class NodeHealths
-{
-    public const string Healthy = "healthy";
-
-    /// <summary>In contact with the leader, but behind or catching up.</summary>
-    public const string Lagging = "lagging";
-
-    /// <summary>Running, but without contact with a leader.</summary>
-    public const string Isolated = "isolated";
-
-    /// <summary>Does not answer the gateway.</summary>
-    public const string Unreachable = "unreachable";
-
-    /// <summary>Stopped by fault injection.</summary>
-    public const string Stopped = "stopped";
-}
-
 public static class LinkStates
 {
     public const string Up = "up";
@@ -362,6 +342,9 @@ public static class LinkStates
 
     /// <summary>Cut on purpose by fault injection.</summary>
     public const string Cut = "cut";
+
+    /// <summary>No node reports on it.</summary>
+    public const string Unmeasured = "unmeasured";
 }
 
 /// <summary>The destination of a planned restore.</summary>

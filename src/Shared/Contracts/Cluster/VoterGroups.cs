@@ -15,7 +15,7 @@ public static class VoterGroups
             return voters.Where(node => node.CanTakeOver).Select(node => node.Id).ToHashSet();
         }
 
-        var running = voters.Where(node => node.Health is not (NodeHealths.Stopped or NodeHealths.Unreachable)).Select(node => node.Id).ToHashSet();
+        var running = voters.Where(node => !node.IsSilent).Select(node => node.Id).ToHashSet();
         return running.Select(node => Reached(node, running, topology)).MaxBy(group => group.Count) ?? [];
     }
 
@@ -36,7 +36,7 @@ public static class VoterGroups
 
         return reached;
 
-        bool Works(LinkView link) => link.CarriesElection
-            && !topology.Links.Any(back => back.From == link.To && back.To == link.From && !back.CarriesElection);
+        bool Works(LinkView link) => link is { State: LinkStates.Up, IsSlow: false }
+            && !topology.Links.Any(back => back.From == link.To && back.To == link.From && back.IsBroken);
     }
 }

@@ -48,3 +48,10 @@ public static class Misbehaviors
     /// <summary>Computes results that differ from those of the other members.</summary>
     public const string Diverge = "diverge";
 }
+
+/// <summary>What fault injection has done to a node or a member.</summary>
+public static class InjectedFaults
+{
+    public const string Stopped = "stopped";
+    public const string Isolated = "isolated";
+}

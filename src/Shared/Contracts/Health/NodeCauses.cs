@@ -20,8 +20,4 @@ public static class NodeCauses
 
     /// <summary>The nodes that the gateway reaches have no leader.</summary>
     public const string QuorumLost = "quorum_lost";
-
-    /// <summary>Whether a problem is about one gateway's contact, and not about the cluster.</summary>
-    internal static bool IsCutOff(HealthProblem problem) =>
-        problem.Cause is NotReachable or LeaderNotReachable or NoNodeReachable;
 }

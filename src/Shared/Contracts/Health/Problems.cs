@@ -29,34 +29,29 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
 
 /// <param name="Kind">One of <see cref="ProblemKinds"/>.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
-public sealed record ProblemCount([property: JsonConverter(typeof(ProblemKindConverter))] string Kind, string Severity, long Count)
-{
-    /// <summary>
-    /// One of <see cref="ProblemKindConverter"/>: the rule that found the problems, if it differs from <c>kind</c>; otherwise
-    /// absent.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Cause
-    {
-        get => ProblemKindConverter.IsInCause(Kind) ? Kind : null;
-        init => Kind = value is not null && ProblemKindConverter.IsInCause(value) ? value : Kind;
-    }
-}
+public sealed record ProblemCount(string Kind, string Severity, long Count);
 
 /// <summary>A condition that needs an operator's attention now or soon.</summary>
 /// <param name="Kind">One of <see cref="ProblemKinds"/>.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
-/// <param name="Subject">The name of the affected node, queue, lock or region; null for the cluster as a whole.</param>
+/// <param name="Subject">Identifies the object in alerts and silences; null for the cluster as a whole.</param>
 /// <param name="Since">When the problem began, as far as this gateway knows.</param>
-/// <param name="Value">The measured value, in a unit that depends on <c>kind</c>; null if there is none.</param>
-/// <param name="Detail">A related client or object, depending on <c>kind</c>; null if there is none.</param>
-/// <param name="Message">A one-sentence description of the cause.</param>
+/// <param name="Value">The figure that ranks problems of one kind, in a unit that depends on <c>kind</c>; null without one.</param>
+/// <param name="Detail">A part of the evidence as text, for display; null if there is none.</param>
+/// <param name="Message">The evidence in English, for display.</param>
 /// <param name="Advice">The recommended action.</param>
 public sealed record HealthProblem(
-    [property: JsonConverter(typeof(ProblemKindConverter))] string Kind,
-    string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem
+    string Kind, string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message,
+    string Advice) : RegionalItem
 {
-    private readonly CarriedTarget _carried;
+    private static readonly ProblemObject WholeCluster = new(ProblemObjectTypes.Cluster, SystemView.Own, null);
+    private static readonly ProblemEvidence NoEvidence = new();
+
+    /// <summary>The affected object.</summary>
+    public ProblemObject Object { get => field ?? WholeCluster; init; }
+
+    /// <summary>What the rule has measured.</summary>
+    public ProblemEvidence Evidence { get => field ?? NoEvidence; init; }
 
     /// <summary>One of <see cref="SystemFacets"/>: the list of rows that the problem concerns; absent if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -67,16 +62,11 @@ public sealed record HealthProblem(
     public string? IncidentId { get; init; }
 
     /// <summary>
-    /// One of <see cref="SystemCauses"/>, <see cref="NodeCauses"/>, <see cref="ProblemKindConverter"/>: the cause of a
-    /// problem with an attached system or with nodes, or the rule if it differs from <c>kind</c>.
-    /// Absent if it is not known.
+    /// One of <see cref="SystemCauses"/>, <see cref="NodeCauses"/>: the cause of a problem with an attached system or
+    /// with nodes. Absent if it is not known.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Cause
-    {
-        get => ProblemKindConverter.IsInCause(Kind) ? Kind : field;
-        init => (Kind, field) = value is not null && ProblemKindConverter.IsInCause(value) ? (value, null) : (Kind, value);
-    }
+    public string? Cause { get; init; }
 
     /// <summary>
     /// When the failures happened. Absent for a problem without failures, and if their times are unknown.
@@ -92,8 +82,7 @@ public sealed record HealthProblem(
     public DateTimeOffset? RenewedAt { get; init; }
 
     /// <summary>
-    /// For the lag of a consumer group or replica, whether <c>value</c> is only a lower bound. Absent for other problems,
-    /// and if a release before 0.9.0 recorded the problem.
+    /// For the lag of a consumer group or replica, whether <c>value</c> is only a lower bound. Absent for other problems.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IsAtLeast { get; init; }
@@ -104,33 +93,6 @@ public sealed record HealthProblem(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UnreadableParts? Unreadable { get; init; }
-
-    /// <summary>The series that shows the problem's history; null if there is none.</summary>
-    internal string? Chart => RetryWave.IsIn(this) ? Target.ChartOfJobs(Detail!) : Target.Chart;
-
-    /// <summary>Jobs with retries left begin to fail some time before they are known to be a problem.</summary>
-    internal DateTimeOffset BeganAt => RetryWave.IsIn(this) && Failures?.NewSince < Since ? Failures.NewSince.Value : Since;
-
-    internal ProblemKindInfo Info => ProblemKindInfo.Of(Kind);
-
-    /// <summary>
-    /// The affected object. JSON has only the subject, so a problem that was read or renamed derives its target again.
-    /// </summary>
-    internal ProblemTarget Target
-    {
-        get => _carried.Value is { } target && target.Kind == Kind && target.Subject == Subject
-            ? target
-            : ProblemTarget.Parse(Kind, Subject);
-        init => _carried = new(value);
-    }
-
-    /// <summary>Takes no part in equality, so that a problem equals its stored copy.</summary>
-    private readonly record struct CarriedTarget(ProblemTarget? Value)
-    {
-        public bool Equals(CarriedTarget other) => true;
-
-        public override int GetHashCode() => 0;
-    }
 }
 
 public static class ProblemSeverities

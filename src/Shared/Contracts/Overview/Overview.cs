@@ -113,7 +113,7 @@ public sealed record OverviewTerm(DateTimeOffset From, DateTimeOffset To, string
 /// </param>
 /// <param name="Severity">One of <see cref="RowSeverities"/>.</param>
 /// <param name="Problem">The kind of the object's worst health problem; null if it has none.</param>
-/// <param name="Value">A partition's in-sync replicas, the waiters of a lock or an election, a queue's depth, or a reader's lag in seconds; null if unknown.</param>
+/// <param name="Value">A partition's in-sync replicas, the waiters of a lock or an election, a queue's <c>waiting</c>, or a reader's lag in seconds; null if unknown.</param>
 /// <param name="Detail">A node's address, a partition's leader, a lock's holders, a conflict's parties, or a reader's source.</param>
 /// <param name="Since">When the lock was acquired, the conflict was detected or the election's leader changed; null if unknown.</param>
 public sealed record OverviewRow(
@@ -130,21 +130,8 @@ public sealed record OverviewRow(
     DateTimeOffset? Since)
 {
     /// <summary>
-    /// The console's English word for the state, for display. It can change in any release. Absent in an overview that
-    /// 0.8.0 archived, and for a resolved conflict.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Word { get; init; }
-
-    /// <summary>
-    /// For a node of Quorate or etcd, a more specific state; otherwise absent. See <see cref="NodeConditions"/>.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Condition { get; init; }
-
-    /// <summary>
-    /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c> or <c>down</c>.
-    /// For a Redis replica, its link with its primary. Unmeasured links are omitted. Absent for other rows.
+    /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c>, <c>down</c> or
+    /// <c>unmeasured</c>. For a Redis replica, its link with its primary. Absent for other rows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Links { get; init; }

@@ -132,8 +132,6 @@ public sealed record RegionLinkView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
 
-    internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
-
     /// <summary>Whether the link counts as up only because the gateway knows nothing of one of its ends.</summary>
     internal bool IsUnconfirmed => this is { State: RegionLinkStates.Up, IsAtLeast: true, LagOperations: 0 };
 

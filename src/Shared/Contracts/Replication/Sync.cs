@@ -72,8 +72,6 @@ public sealed record FollowerView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
 
-    internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
-
     /// <summary>The value for <c>If-Match</c> in a removal. It changes when the replica makes progress.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
@@ -179,6 +177,4 @@ public sealed record FollowerSample(string Id, long Sequence, long LagOperations
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
-
-    internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
 }

@@ -30,7 +30,7 @@ public sealed record FacetSummary(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DormantSummary? Dormant { get; init; }
 
-    /// <summary>The rows in the state <c>unreachable</c> that are not known to be down. Absent without any.</summary>
+    /// <summary>The rows in the state <c>not_reachable</c>. Absent without any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int NotReachable { get; init; }
 
@@ -90,7 +90,8 @@ public static class RowSeverities
     /// <summary>Returns the severity of a row in this state that has no firing alert.</summary>
     public static string Of(string state) => state switch
     {
-        SystemStates.Ok => Healthy,
+        SystemStates.Ok or SystemStates.Growing or SystemStates.Draining or SystemStates.Paused or SystemStates.RateLimited => Healthy,
+        SystemStates.Busy or SystemStates.Free or SystemStates.Dormant or SystemStates.NeedsSnapshot => Info,
         SystemStates.CatchingUp or SystemStates.Contended or SystemStates.NoQuorum or SystemStates.Pending or SystemStates.Alerting => Info,
         SystemStates.Unknown => Unknown,
         SystemStates.Leaderless => Critical,

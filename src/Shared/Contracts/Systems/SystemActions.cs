@@ -192,5 +192,6 @@ public static class SystemActions
     [Action(ActionObject.JobQueue, Redis = RemoveQueues, Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string RemoveQueue = "remove-queue";
 
-    public static readonly IReadOnlyList<string> All = [.. ActionInfo.All.Select(action => action.Name)];
+    public static readonly IReadOnlyList<string> All =
+        [.. typeof(SystemActions).GetFields().Where(each => each.IsLiteral).Select(each => (string)each.GetRawConstantValue()!)];
 }

@@ -29,8 +29,6 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// </summary>
     public bool IsAtLeast { get; init; }
 
-    internal Estimate TimeLag => State == SystemStates.Unknown ? Estimate.Unknown : new(BehindSeconds, IsAtLeast);
-
     /// <summary>Estimated seconds until the slowest partition has caught up; null if one is not catching up.</summary>
     public double? CaughtUpInSeconds { get; init; }
 

@@ -38,7 +38,7 @@ public static class SystemStates
     public const string Leaderless = "leaderless";
     public const string Conflict = "conflict";
 
-    /// <summary>The server has reached its storage or memory limit and rejects writes.</summary>
+    /// <summary>The server or the queue has reached its limit.</summary>
     public const string Full = "full";
 
     /// <summary>The object could not be read. The row has its last known values.</summary>
@@ -53,9 +53,56 @@ public static class SystemStates
     /// <summary>An alert's condition holds for the object, but has not lasted long enough to fire.</summary>
     public const string Pending = "pending";
 
+    /// <summary>A node that neither this gateway nor a peer has contact with, or the lag of such a server.</summary>
+    public const string Down = NodeConditions.Down;
+
+    /// <summary>A node that does not respond to this gateway, but is not known to be down.</summary>
+    public const string NotReachable = NodeConditions.NotReachable;
+
+    /// <summary>A node that runs, but lacks contact with the nodes that it needs.</summary>
+    public const string Partitioned = NodeConditions.Partitioned;
+
+    /// <summary>It has a lag, which is not seen to shrink.</summary>
+    public const string Behind = NodeConditions.Behind;
+
+    /// <summary>A read replica or a link between regions that has no connection.</summary>
+    public const string Disconnected = "disconnected";
+
+    /// <summary>A read replica whose position the change log no longer has.</summary>
+    public const string NeedsSnapshot = "needs_snapshot";
+
+    /// <summary>A reader whose unread records were deleted.</summary>
+    public const string LostRecords = "lost_records";
+
+    /// <summary>A server or partition that responds, but rejects writes.</summary>
+    public const string RejectsWrites = "rejects_writes";
+
+    /// <summary>A lock without a holder, which is listed for its recent deadlock.</summary>
+    public const string Free = "free";
+
+    /// <summary>A lock for which clients wait much longer than usual.</summary>
+    public const string Stuck = "stuck";
+
+    /// <summary>A queue whose messages wait for consumers that are working.</summary>
+    public const string Busy = "busy";
+    public const string Growing = "growing";
+    public const string Draining = "draining";
+    public const string Paused = "paused";
+    public const string RateLimited = "rate_limited";
+
+    /// <summary>A job queue whose jobs keep failing, and have retries left.</summary>
+    public const string FailingJobs = "failing_jobs";
+
+    /// <summary>An object without activity, under the option <c>dormant</c>.</summary>
+    public const string Dormant = "dormant";
+
     /// <summary>0 when nothing is to be done, 1 when it needs a look, 2 when something does not work.</summary>
-    public static int Rank(string state) =>
-        state is Ok or CatchingUp or NoQuorum or Pending ? 0 : state is Contended or Slow or UnderReplicated or Unknown or Alerting ? 1 : 2;
+    public static int Rank(string state) => state switch
+    {
+        Ok or CatchingUp or NoQuorum or Pending or Free or Busy or Growing or Draining or Paused or RateLimited or Dormant => 0,
+        Contended or Slow or Behind or UnderReplicated or Unknown or Alerting or Stuck or FailingJobs or NeedsSnapshot => 1,
+        _ => 2,
+    };
 }
 
 /// <summary>What the rows of all systems have in common.</summary>
@@ -90,20 +137,23 @@ public abstract record SystemRow(string Name, string Type, string State)
     /// <summary>Whether the whole object is dormant.</summary>
     internal bool IsDormant => Dormant is { IsActive: false };
 
+    /// <summary>Whether the server does not respond to this gateway.</summary>
+    internal bool IsSilent => IsDown || State == SystemStates.NotReachable;
+
+    /// <summary>Whether it is silent, and no peer is known to have contact with it.</summary>
+    internal bool IsDown => State is SystemStates.Unreachable or SystemStates.Down;
+
+    /// <summary>Whether a reader does not advance.</summary>
+    internal bool IsHalted => State is SystemStates.Stopped or SystemStates.Stalled or SystemStates.Down
+        or SystemStates.Partitioned or SystemStates.Disconnected;
+
     internal bool IsRegionLink => this is SystemLag { System: SystemView.Own, Follower: null, Node: null };
 
     internal bool IsElection => this is SystemLeader { Election: not null };
 
-    /// <summary>The last known state of a row whose state is <c>unknown</c>; otherwise absent.</summary>
+    /// <summary>The last known state of a row whose state is <c>unknown</c> or <c>dormant</c>; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LastState { get; init; }
-
-    /// <summary>
-    /// For a node of Quorate or etcd, and for the lag of a Redis replica that is down, a more specific state; otherwise
-    /// absent. The current values are <see cref="NodeConditions"/>.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Condition { get; init; }
 
     /// <summary>Why the object rejects writes, which makes the row critical; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -154,8 +204,8 @@ public sealed record SystemMember(string Name, string Type, string State, string
     public int? LedPartitions { get; init; }
 
     /// <summary>
-    /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c> or <c>down</c>.
-    /// For a Redis replica, its link with its primary. Unmeasured links are omitted. Absent for other rows.
+    /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c>, <c>down</c> or
+    /// <c>unmeasured</c>. For a Redis replica, its link with its primary. Absent for other rows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Links { get; init; }
@@ -233,7 +283,10 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
 
 /// <summary>A topic, a stream, a list or a queue.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-/// <param name="Depth">The number of retained messages; null if unknown.</param>
+/// <param name="Depth">
+/// The messages that a new consumer could read now; null if unknown. Delayed messages and those in flight do not count.
+/// A topic or stream keeps the messages that its groups have consumed.
+/// </param>
 /// <param name="OldestAt">The time of the oldest message; null if it is unknown or messages have no timestamps.</param>
 public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null)
     : SystemRow(Name, Type, State)
@@ -242,7 +295,7 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public QueueView? Queue { get; init; }
 
-    /// <summary>The details of a job library's queue; otherwise absent. <c>depth</c> and <c>oldestAt</c> then refer to the ready jobs.</summary>
+    /// <summary>The details of a job library's queue; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobQueueView? Jobs { get; init; }
 
@@ -297,13 +350,11 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowTrend? Trend { get; init; }
 
-    /// <summary>The messages that wait for a consumer, for any type of queue.</summary>
-    internal long? Waiting => Queue?.Ready ?? Unconsumed;
-
     /// <summary>
-    /// The size by which the console ranks the row. A topic or stream also retains consumed messages.
+    /// The messages that wait for a consumer; null if unknown. It is <c>depth</c>, except in a topic or stream, where it
+    /// is the backlog of the active groups. The console shows it as ready, and the overview ranks by it.
     /// </summary>
-    internal long? Unconsumed => IsLog ? ActiveBacklog ?? Backlog : Depth;
+    public long? Waiting => IsLog ? ActiveBacklog ?? Backlog : Depth;
 
     /// <summary>Whether consumer groups read it.</summary>
     internal bool IsLog => Type is "topic" or "stream";

@@ -100,8 +100,31 @@ public sealed record SystemView(
 /// <param name="IsDenied">Whether the request failed because the credentials lack permission.</param>
 public sealed record SystemGap(string Request, string Why, bool IsDenied = false)
 {
-    /// <summary>Follows the request in the detail of an error if the system has denied that request.</summary>
-    internal const string DeniedMark = " is denied: ";
+    /// <summary>One of <see cref="FailureKinds"/>.</summary>
+    public string Kind
+    {
+        get => IsDenied ? FailureKinds.Denied : field ?? FailureKinds.Other;
+        init;
+    }
+}
+
+/// <summary>Why a request to an attached system has failed. Later versions can add kinds.</summary>
+public static class FailureKinds
+{
+    /// <summary>The credentials are wrong, or lack a permission.</summary>
+    public const string Denied = "denied";
+
+    /// <summary>The request may have been executed.</summary>
+    public const string TimedOut = "timed_out";
+
+    /// <summary>The connection could not be opened, or was lost.</summary>
+    public const string Unreachable = "unreachable";
+
+    /// <summary>The server has returned an error.</summary>
+    public const string Rejected = "rejected";
+
+    /// <summary>Any other cause, such as a limit of the gateway.</summary>
+    public const string Other = "other";
 }
 
 public static class SystemFreshness

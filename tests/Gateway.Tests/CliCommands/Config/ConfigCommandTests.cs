@@ -244,7 +244,6 @@ public sealed class ConfigCommandTests
             rules:
               reader_behind:
                 expression: reader.lag_seconds > 600
-                keepsGrace: true
             overrides:
               dead_letters object night batch:
                 threshold: 2.5

@@ -8,6 +8,7 @@ using Quorate.Gateway.Operations.Archive.Blocks;
 using Quorate.Gateway.Operations.Archive.Sqlite;
 using Quorate.Node.Tests.Golden;
 using Quorate.Server.Platform.Hosting;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Tests.Compatibility.Behavior;
 

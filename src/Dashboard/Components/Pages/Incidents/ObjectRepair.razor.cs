@@ -47,7 +47,7 @@ public partial class ObjectRepair
     private bool IsFiring => Affected.IsFiring;
 
     /// <summary>The state of the jobs with retries left that the open alert counts; null for any other alert.</summary>
-    private string? FailingState => IsFiring && RetryWave.IsIn(Affected.Alert.Problem) ? Affected.Alert.Problem.Detail : null;
+    private string? FailingState => IsFiring ? Affected.Alert.Problem.FailingState : null;
 
     private SystemActionRequest FailedSelection =>
         new() { State = JobStates.Failed, All = true, FailedSince = Affected.WaveSince };

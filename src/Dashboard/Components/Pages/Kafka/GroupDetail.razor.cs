@@ -61,7 +61,7 @@ public partial class GroupDetail
     /// <summary>The evaluated state, as in every list. The broker's own state adds only that the group rebalances.</summary>
     private string StateOf(SystemGroup group) => (group.State, Worst) switch
     {
-        ("rebalancing", null or { State: SystemStates.Ok or SystemStates.CatchingUp }) => Text["GroupState.rebalancing"],
+        ("rebalancing", null or { State: SystemStates.Ok or SystemStates.CatchingUp or SystemStates.Behind }) => Text["GroupState.rebalancing"],
         (_, { } worst) => RowWords.Of(worst, Text, Clock.Now),
         _ => Format.Unknown,
     };

@@ -69,7 +69,7 @@ public partial class LocksPage
     /// <summary>Some kinds of external locks do not expose their waiters.</summary>
     private async Task<string?> HeadlineAsync(FacetSummary summary)
     {
-        if (!summary.States.ContainsKey(SystemStates.Contended))
+        if (!summary.States.ContainsKey(SystemStates.Contended) && !summary.States.ContainsKey(SystemStates.Stuck))
         {
             return summary.Total == 0 ? null
                 : SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) ? Text.Count("Locks.Headline", summary.Total)

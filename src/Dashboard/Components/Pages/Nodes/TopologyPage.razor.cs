@@ -63,7 +63,7 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 
     /// <summary>The topology is pushed and can be newer than the row, which then no longer applies.</summary>
     private SystemMember? RowOf(NodeView node) =>
-        _rows.FirstOrDefault(row => row.Node is { } read && (read.Region, read.Id, read.Health, read.Condition) == (node.Region, node.Id, node.Health, node.Condition));
+        _rows.FirstOrDefault(row => row.Node is { } read && (read.Region, read.Id, read.IsStopped, read.Condition) == (node.Region, node.Id, node.IsStopped, node.Condition));
 
     /// <summary>The table reports a failure, because it calls the same route.</summary>
     private async Task ReadRowsAsync()

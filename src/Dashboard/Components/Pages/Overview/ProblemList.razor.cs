@@ -116,7 +116,7 @@ public partial class ProblemList
     private string? FoldOf(ProblemGroupView group) => DividedFrom(group) is not null ? Text["Board.Similar"]
         : group.RelatedCount > 0 ? Text.Count("Board.Related", group.RelatedCount)
         : group.Count > 1 ? Text["Board.Alerts", Format.Number(group.Count)]
-        : ProblemErrors.Of(group.Items[0]) is null ? null : Text["Detail.Show"];
+        : group.Items[0].Evidence.Error is null ? null : Text["Detail.Show"];
 
     private Text ShownText => Text.AsOf(Query.At);
 

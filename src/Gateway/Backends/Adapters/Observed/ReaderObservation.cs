@@ -12,8 +12,8 @@ internal sealed record ReaderObservation(
     /// <summary>The positions could not be read. They are the last known ones.</summary>
     public bool IsUnread { get; init; }
 
-    /// <summary>One of <see cref="NodeConditions"/> if the server of a replica is not healthy.</summary>
-    public string? Condition { get; init; }
+    /// <summary>Whether the server of a replica does not respond.</summary>
+    public bool IsDown { get; init; }
 
     public IReadOnlyList<string>? Caveats { get; init; }
 

@@ -61,7 +61,7 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
         {
             return await _budget.AskAsync(what, cancel => CallAsync(call, cancel), timeout: timeout ?? CallTimeout);
         }
-        catch (SystemFailure failure) when (failure.Gap.Why == Budget.TimedOut && _used is { IsSilent: true })
+        catch (SystemFailure failure) when (failure.Gap.Kind == FailureKinds.TimedOut && _used is { IsSilent: true })
         {
             throw new SystemFailure(new(what, "The Kafka client process does not respond."));
         }

@@ -136,7 +136,7 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
         {
             return await read();
         }
-        catch (SystemFailure failure) when (failure.Gap.Why == Budget.TimedOut)
+        catch (SystemFailure failure) when (failure.Gap.Kind == FailureKinds.TimedOut)
         {
             return await read();
         }

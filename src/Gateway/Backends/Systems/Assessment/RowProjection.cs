@@ -11,11 +11,13 @@ internal static class RowProjection
     {
         var reader = assessed.Reader;
         SystemPosition[] parts = [.. assessed.Parts.Select(PositionOf)];
-        return new(reader.Name, reader.Type, assessed.State, reader.Reads, reader.Unit, reader.Members, parts)
+
+        // A replica has the state of its server.
+        var state = reader.IsDown && assessed.State == SystemStates.Stopped ? SystemStates.Unreachable : assessed.State;
+        return new(reader.Name, reader.Type, state, reader.Reads, reader.Unit, reader.Members, parts)
         {
             System = system,
             LastState = assessed.LastState,
-            Condition = reader.Condition,
             Caveats = reader.Caveats,
             BehindSeconds = assessed.Age.Value,
             IsAtLeast = assessed.Age.IsAtLeast,

@@ -1,7 +1,7 @@
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment;
 using Quorate.Gateway.Operations.Upgrades;
-using static Quorate.Gateway.Operations.Health.Finding;
+using static Quorate.Common.Problems.Counts;
 
 namespace Quorate.Gateway.Operations.Health.Recency;
 
@@ -98,7 +98,7 @@ internal static class DormancyReview
 
     private static Verdict Dormant(Verdict verdict, DateTimeOffset readAt)
     {
-        var length = FailureWords.LengthOf(readAt - verdict.IdleSince!.Value);
+        var length = FailureSentences.LengthOf(readAt - verdict.IdleSince!.Value);
         var message = $"The problem remains, but is dormant: there has been no activity behind it for {length}.";
         return verdict with
         {
@@ -125,7 +125,7 @@ internal static class DormancyReview
         }
 
         var remaining = (long)verdict.Problem.Value.GetValueOrDefault();
-        var message = $"The queue has had no new failed job for {FailureWords.LengthOf(readAt - failures.LastAt)}. "
+        var message = $"The queue has had no new failed job for {FailureSentences.LengthOf(readAt - failures.LastAt)}. "
             + $"{Many(remaining, "failed job")} {(remaining == 1 ? "remains" : "remain")}.";
         return verdict with
         {

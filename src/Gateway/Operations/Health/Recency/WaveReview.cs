@@ -51,10 +51,10 @@ internal sealed class WaveReview
             };
         }
 
-        var message = FailureWords.MessageOf(found, failures, now);
+        var problem = verdict.Problem with { Failures = failures };
         return verdict with
         {
-            Problem = verdict.Problem with { Failures = failures, Message = message },
+            Problem = problem with { Message = ProblemSentences.Of(problem, Tense.Present, now) },
             Note = verdict.Note with { Wave = wave },
         };
     }

@@ -5,8 +5,7 @@ using Quorate.Server.Platform.Metrics;
 using Quorate.Server.Platform.Permissions;
 using Quorate.Server.Primitives.Elections;
 using Quorate.Server.Primitives.Workflows;
-using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Operations.Health.Finding;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -35,24 +34,21 @@ internal sealed class ApplicationRules(
     public static IEnumerable<Finding> UnattendedTasks(Facts facts) =>
         from queue in facts.TaskQueues
         where queue.UnattendedSince is not null
-        let message = $"No worker takes tasks from '{queue.Name}', which has {Many(queue.Backlog, "ready task")}."
-        select new Finding(Named(queue.Name), message, queue.Backlog, Since: queue.UnattendedSince);
+        select Of(Named(queue.Name), new() { Tasks = queue.Backlog }, queue.Backlog) with { Since = queue.UnattendedSince };
 
     [Finds(ProblemKinds.RunsStuck)]
     public static IEnumerable<Finding> StuckRuns(Facts facts)
     {
         if (facts.StuckRuns > 0)
         {
-            var message = $"Compensation has failed in {Many(facts.StuckRuns, "workflow run")}.";
-            yield return new(WholeCluster, message, facts.StuckRuns) { Failures = facts.StuckTimes };
+            yield return Of(WholeCluster, new() { Runs = facts.StuckRuns }, facts.StuckRuns) with { Failures = facts.StuckTimes };
         }
     }
 
     [Finds(ProblemKinds.RunsFailed)]
     public static IEnumerable<Finding> FailingWorkflows(Facts facts) =>
         from runs in facts.Failed
-        let message = $"Workflow '{runs.Workflow}' has {Many(runs.Count, "failed run")}."
-        select new Finding(Named(runs.Workflow), message, runs.Count) { Failures = runs.Times };
+        select Of(Named(runs.Workflow), new() { Runs = runs.Count }, runs.Count) with { Failures = runs.Times };
 
     /// <summary>
     /// A leader that resigned has ended its work deliberately. An internal election has a rule for its own work.
@@ -64,27 +60,26 @@ internal sealed class ApplicationRules(
         where !ElectionViews.IsInternal(election)
         let last = election.Past[^1]
         let since = DateTimeOffset.FromUnixTimeMilliseconds(last.To.UnixMs)
-        let message = $"Election '{election.Name}' has no leader. It lost {last.Leader}, and has no candidate."
-        select new Finding(
-            Named(election.Name), message, Detail: last.Leader, Since: since, Measure: (facts.Now - since).TotalHours);
+        let hours = (facts.Now - since).TotalHours
+        select Of(Named(election.Name), new() { LastLeader = last.Leader }) with { Since = since, Measure = hours };
 
     [Finds(ProblemKinds.LedgerAccountLow)]
     public static IEnumerable<Finding> LowAccounts(Facts facts) =>
         from account in facts.LowAccounts
-        let available = account.Available.ToString("N0", CultureInfo.InvariantCulture)
-        let message = $"The ledger account '{account.Name}' is running out: {available} available."
-        select new Finding(Named(account.Name), message, account.Available, available);
+        select Of(Named(account.Name), new() { Available = account.Available }, account.Available);
 
     [Finds(ProblemKinds.ApprovalsOpen)]
     public static IEnumerable<Finding> OpenApprovals(Facts facts) => facts.Requesters is [var first, ..] all
-        ? [new(WholeCluster, $"{Waits(all.Count, "request")} for approval. The first is from {first}.", all.Count)]
+        ? [Of(WholeCluster, new() { Requests = all.Count, FirstRequester = first }, all.Count)]
         : [];
 
     [Finds(ProblemKinds.GlassBroken)]
     public static IEnumerable<Finding> Emergencies(Facts facts) =>
         from each in facts.Emergencies.DistinctBy(emergency => emergency.Account)
-        select new Finding(
-            Named(each.Account), $"{each.Account} has break-glass access and can act without approval.", Detail: each.Reason);
+        select Of(Named(each.Account), new() { Reason = each.Reason });
+
+    private static Finding Of(ProblemTarget target, ApplicationEvidence evidence, double? value = null) =>
+        new(target, new() { Application = evidence }, value);
 
     /// <param name="Requesters">The account of each request that waits for approval.</param>
     public sealed record Facts(

@@ -2,8 +2,7 @@ using Quorate.Core.Raft;
 using Quorate.Server.Cluster.Nodes;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Replication.Backups;
-using static Quorate.Contracts.ProblemTarget;
-using static System.FormattableString;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -44,7 +43,7 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
         IsConnecting ? finding with { Grace = ClusterRules.FirstConnection } : finding;
 
     public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
-        problem.Info.About != ProblemObject.Log ? null : AlertFigures.Of(
+        problem.Info.About != ObjectKind.Log ? null : AlertFigures.Of(
         Now,
         // Without a leader, no node counts as healthy, although some are running.
         AlertFigures.Value("healthy_voters", Topology.HasQuorum ? Topology.HealthyVoters : null, "nodes"),
@@ -56,13 +55,14 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
         var node = Topology.Nodes.FirstOrDefault(each => each.Id == problem.Subject);
         return problem switch
         {
-            { Info.About: ProblemObject.Node, Subject: { } id } when Topology.Engine is null && node is null =>
+            { Info.About: ObjectKind.Node, Subject: { } id } when Topology.Engine is null && node is null =>
                 new(AlertEndings.Removed, $"{id} was no longer a member."),
-            { Kind: ProblemKinds.NodeAway } when node?.Health is NodeHealths.Healthy or NodeHealths.Lagging =>
+            { Kind: ProblemKinds.NodeAway } when node?.Condition is NodeConditions.Healthy or NodeConditions.Behind
+                or NodeConditions.CatchingUp =>
                 new(AlertEndings.Cleared, $"{node.Id} is back."),
             { Kind: ProblemKinds.NodeBehind } when node?.Condition == NodeConditions.Healthy =>
                 new(AlertEndings.Cleared, $"{node.Id} had then caught up."),
-            { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum && NodeCauses.IsCutOff(problem) =>
+            { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum && problem.IsCutOff =>
                 new(AlertEndings.Cleared, "The gateway reaches the leader again."),
             { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum => new(AlertEndings.Cleared, "The quorum is back."),
             { Kind: ProblemKinds.NoSpareVoter } when Topology is { HasQuorum: true, FaultTolerance: > 0 } =>
@@ -73,7 +73,7 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
 
     /// <summary>A node that is down reports neither its disk nor its clock.</summary>
     public override bool IsUnknown(HealthProblem problem) =>
-        problem is { Info.About: ProblemObject.Node, Kind: not ProblemKinds.NodeAway }
+        problem is { Info.About: ObjectKind.Node, Kind: not ProblemKinds.NodeAway }
         && Topology.Nodes.Any(node => node.Id == problem.Subject && IsSilent(node));
 
     public static bool IsDown(NodeView node) => node.Condition == NodeConditions.Down;
@@ -165,23 +165,15 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         { HasQuorum: true } => [],
         { Consortium: { } view } => [new(WholeCluster, ConsortiumRules.WhyHalted(view))],
         { Engine: { } engine } =>
-            [new(WholeCluster, $"Writes are blocked by the log backend at {engine.Address}.", Detail: engine.Failure)],
+            [new(WholeCluster, new() { Quorum = new() { LogBackend = engine.Address }, Error = engine.Failure })],
         { UnreachableLeader: { } leader } =>
-        [
-            new(WholeCluster, $"Gateway {facts.Gateway} does not reach the leader, {leader}, so it rejects writes.")
-            {
-                Cause = NodeCauses.LeaderNotReachable,
-            },
-        ],
-        { IsCutOff: true } =>
-        [
-            new(WholeCluster, $"Gateway {facts.Gateway} reaches no node, so it rejects writes.")
-            {
-                Cause = NodeCauses.NoNodeReachable,
-            },
-        ],
-        _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.") { Cause = NodeCauses.QuorumLost }],
+            [OfQuorum(new() { Gateway = facts.Gateway ?? "", Leader = leader }, NodeCauses.LeaderNotReachable)],
+        { IsCutOff: true } => [OfQuorum(new() { Gateway = facts.Gateway ?? "" }, NodeCauses.NoNodeReachable)],
+        _ => [OfQuorum(new() { Voters = facts.Topology.Voters }, NodeCauses.QuorumLost)],
     };
+
+    private static Finding OfQuorum(QuorumEvidence quorum, string cause) =>
+        new(WholeCluster, new() { Quorum = quorum }) { Cause = cause };
 
     /// <summary>A cluster of one or two voters never has one to spare; that is how it was set up.</summary>
     private static IEnumerable<Finding> LostSpare(ClusterFacts facts) => facts.Topology switch
@@ -196,31 +188,26 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
 
     [Finds(ProblemKinds.LeadersLost)]
     public static IEnumerable<Finding> LeadersLost(ClusterFacts facts) => facts.LeadersLost is { Count: > 0 } lost
-        ? [new(WholeCluster,
-            $"The leader is unstable: it was lost {lost.Count} times within 10 minutes.", lost.Count, Since: lost[0])]
+        ? [new(WholeCluster, new() { Quorum = new() { LeadersLost = lost.Count } }, lost.Count, Since: lost[0])]
         : [];
 
     [Finds(ProblemKinds.QuotaFull)]
-    public static IEnumerable<Finding> QuotaFull(ClusterFacts facts) =>
-        Quota(facts, RoomLevels.Full, "Writes that add data are rejected");
+    public static IEnumerable<Finding> QuotaFull(ClusterFacts facts) => Quota(facts, RoomLevels.Full);
 
     [Finds(ProblemKinds.QuotaNear)]
-    public static IEnumerable<Finding> QuotaNear(ClusterFacts facts) =>
-        Quota(facts, RoomLevels.Near, "At 100%, writes that add data are rejected");
+    public static IEnumerable<Finding> QuotaNear(ClusterFacts facts) => Quota(facts, RoomLevels.Near);
 
     [Finds(ProblemKinds.DiskFull)]
-    public static IEnumerable<Finding> FullDisks(ClusterFacts facts) =>
-        Disks(facts, DiskStates.Full, "full and accepts no new entries");
+    public static IEnumerable<Finding> FullDisks(ClusterFacts facts) => Disks(facts, DiskStates.Full);
 
     [Finds(ProblemKinds.DiskLow)]
-    public static IEnumerable<Finding> LowDisks(ClusterFacts facts) => Disks(facts, DiskStates.Low, "nearly full");
+    public static IEnumerable<Finding> LowDisks(ClusterFacts facts) => Disks(facts, DiskStates.Low);
 
     [Finds(ProblemKinds.DiskSlow)]
     public static IEnumerable<Finding> SlowDisks(ClusterFacts facts) =>
         from node in facts.Topology.Nodes
         where node.FsyncP99Ms is not null
-        select new Finding(Named(node.Id), Invariant($"The disk of {node.Id} is slow: fsync takes {node.FsyncP99Ms:0} ms (p99)."),
-            node.FsyncP99Ms);
+        select new Finding(Named(node.Id), new() { Node = new() { FsyncP99Ms = node.FsyncP99Ms } }, node.FsyncP99Ms);
 
     [Finds(ProblemKinds.ClockOff)]
     public static IEnumerable<Finding> WrongClocks(ClusterFacts facts) =>
@@ -228,50 +215,49 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
             ?? facts.Topology.Nodes.Select(each => (each.Id, Ahead: each.WallClockAheadMs))
         where node.Ahead is not null
         let off = Math.Abs(node.Ahead!.Value)
-        let message = Invariant(
-            $"{node.Id} has clock skew: its clock is {off / 1000.0:0.0} s {(node.Ahead > 0 ? "fast" : "slow")}.")
-        select new Finding(Named(node.Id), message, node.Ahead, Measure: off);
+        select new Finding(Named(node.Id), new() { Node = new() { ClockAheadMs = node.Ahead } }, node.Ahead, Measure: off);
 
     [Finds(ProblemKinds.TimeAhead)]
     public static IEnumerable<Finding> TimeAhead(ClusterFacts facts)
     {
         var ahead = Math.Max(facts.TimeAheadSeconds, facts.DocumentsAheadSeconds);
-        var data = facts.DocumentsAheadSeconds > facts.TimeAheadSeconds + 1 ? "documents" : "data";
-        var until = Invariant($"{ahead:N0} s ahead of this gateway's clock");
-        var message = $"The cluster dates new {data} {until}, and cannot set that time back. Their ages are wrong.";
-        return ahead > 0 ? [new Finding(WholeCluster, message, ahead)] : [];
+        var isOfDocuments = facts.DocumentsAheadSeconds > facts.TimeAheadSeconds + 1;
+        var evidence = new ClusterEvidence { AheadSeconds = ahead, IsOfDocuments = isOfDocuments };
+        return ahead > 0 ? [new Finding(WholeCluster, new() { Cluster = evidence }, ahead)] : [];
     }
 
     [Finds(ProblemKinds.NodeTooSmall)]
     public static IEnumerable<Finding> SmallNodes(ClusterFacts facts) =>
-        from node in facts.Topology.State.TooSmall
-        select new Finding(Named(node), $"{node} has too little memory for the replicated state and cannot become a voter.");
+        facts.Topology.State.TooSmall.Select(node => new Finding(Named(node), new() { Node = new() }));
 
     [Finds(ProblemKinds.LogUntrimmed)]
     public static IEnumerable<Finding> UntrimmedLog(ClusterFacts facts) => facts.Topology switch
     {
         { Engine: { SnapshotFailure: { } error } engine } =>
-            [new(WholeCluster, $"The log in {engine.Address} cannot be trimmed and keeps growing.", Detail: error)],
-        { Consortium.Blocks.SnapshotFailure: { } error } =>
-            [new(WholeCluster, "Old blocks cannot be trimmed, because the snapshot failed.", Detail: error)],
+            [new(WholeCluster, new() { Cluster = new() { LogBackend = engine.Address }, Error = error })],
+        { Consortium.Blocks.SnapshotFailure: { } error } => [new(WholeCluster, new() { Cluster = new(), Error = error })],
         _ => [],
     };
 
     [Finds(ProblemKinds.BackupOld)]
-    public static IEnumerable<Finding> OldBackup(ClusterFacts facts) => facts.Now - facts.BackedUpAt is { TotalHours: var hours }
-        ? [new(WholeCluster, Invariant($"No backup has been taken for {hours:0} hours."), Math.Round(hours), Measure: hours)]
-        : [];
+    public static IEnumerable<Finding> OldBackup(ClusterFacts facts)
+    {
+        if (facts.Now - facts.BackedUpAt is { TotalHours: var hours })
+        {
+            var whole = Math.Round(hours);
+            yield return new(WholeCluster, new() { Cluster = new() { BackupAgeHours = whole } }, whole, Measure: hours);
+        }
+    }
 
-    private static IEnumerable<Finding> Quota(ClusterFacts facts, string level, string consequence) =>
+    private static IEnumerable<Finding> Quota(ClusterFacts facts, string level) =>
         from state in new[] { facts.Topology.State }
         where state is { QuotaBytes: > 0 } && state.Level == level
         let part = (double)state.Bytes / state.QuotaBytes
-        select new Finding(
-            WholeCluster, Invariant($"The replicated state uses {100 * part:0}% of its quota. {consequence}."), part);
+        select new Finding(WholeCluster, new() { Cluster = new() { QuotaShare = part } }, part);
 
-    private static IEnumerable<Finding> Disks(ClusterFacts facts, string state, string words) =>
+    private static IEnumerable<Finding> Disks(ClusterFacts facts, string state) =>
         from node in facts.Topology.Nodes
         where node.Disk?.State == state
         let free = node.Disk!.FreeBytes
-        select new Finding(Named(node.Id), Invariant($"The disk of {node.Id} is {words}: {free >> 20:N0} MiB free."), free);
+        select new Finding(Named(node.Id), new() { Node = new() { FreeBytes = free } }, free);
 }

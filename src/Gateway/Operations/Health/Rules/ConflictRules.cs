@@ -1,8 +1,7 @@
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
 using Quorate.Server.Replication.Regions;
-using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Operations.Health.Finding;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -49,11 +48,9 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
     public static IEnumerable<Finding> Blocked(Facts facts) =>
         from documents in facts.Collections
         let count = documents.Count()
-        let message = $"Collection '{documents.Key}' rejects writes to {Many(count, "document")} with a conflict between regions."
-        select new Finding(Named(documents.Key), message, count)
+        select new Finding(Named(documents.Key), new() { Replication = new() { Conflicts = count } }, count)
         {
             Failures = facts.Times.GetValueOrDefault(documents.Key),
-            FailureNoun = "conflict",
         };
 
     private IEnumerable<(AlertDocument Document, DateTimeOffset At)> BlockedIn(Region served)

@@ -2,7 +2,6 @@ using Quorate.Gateway.Backends.Adapters.Observed;
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment.Coverage;
 using Quorate.Gateway.Operations.Upgrades;
-using static Quorate.Gateway.Operations.Health.Finding;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -21,17 +20,24 @@ internal static class CoverageFindings
         var target = ProblemTarget.OfSystem(name);
         if (system.Coverage.Loss is { } loss)
         {
-            List<string> parts = [.. loss.Rows.GroupBy(row => row.Noun).Select(PartOf), .. loss.Parts];
-            var message = $"{name} is only partly monitored. The gateway can no longer read {ListOf(parts)}.";
             var ids = loss.Rows.Where(row => row.IsLasting).Take(UnreadableParts.MaxRows).Select(row => name + row.Id);
             var gap = loss.Cause.Gap;
-            return new(target, message, loss.Count, $"{gap.Request}: {gap.Why}") { Unreadable = new(gap.Request, [.. ids]) };
+            var evidence = new SystemEvidence
+            {
+                FailureKind = gap.Kind,
+                UnreadableObjects = [.. loss.Rows.GroupBy(row => row.Noun).Select(ObjectsOf)],
+                UnreadableParts = [.. loss.Parts],
+            };
+            return new(target, new() { System = evidence, Error = $"{gap.Request}: {gap.Why}" }, loss.Count)
+            {
+                Unreadable = new(gap.Request, [.. ids]),
+            };
         }
 
         var problem = open.FirstOrDefault(alert => alert.Problem.Subject == name)?.Problem;
         if (problem?.Since < system.FirstReadAt && Persists(problem!, system))
         {
-            return new(target, problem!.Message, problem.Value, problem.Detail) { Unreadable = problem.Unreadable };
+            return new(target, problem!.Evidence, problem.Value) { Unreadable = problem.Unreadable };
         }
 
         return null;
@@ -78,21 +84,6 @@ internal static class CoverageFindings
 
     private static bool IsRead(SystemRow? row) => row is not null && !CoverageAssessor.IsUnread(row);
 
-    /// <summary>Returns a noun phrase, such as "2 queues ('mail', 'video')".</summary>
-    private static string PartOf(IGrouping<string, MonitoredRow> rows)
-    {
-        var names = string.Join(", ", rows.Take(NamedRows).Select(row => $"'{row.Name}'"));
-        var more = rows.Count() > NamedRows ? ", …" : "";
-        return $"{Many(rows.Count(), rows.Key)} ({names}{more})";
-    }
-
-    private static string ListOf(List<string> parts)
-    {
-        if (parts is [var only])
-        {
-            return only;
-        }
-
-        return $"{string.Join(", ", parts.SkipLast(1))}, or {parts[^1]}";
-    }
+    private static UnreadableObjects ObjectsOf(IGrouping<string, MonitoredRow> rows) =>
+        new(rows.Key, rows.Count()) { Names = [.. rows.Take(NamedRows).Select(row => row.Name)] };
 }

@@ -1,7 +1,6 @@
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment;
 using Quorate.Server.Platform.Metrics;
-using static System.FormattableString;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -24,10 +23,9 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
         from sample in facts.Samples
         let value = new Estimate(sample.Value, sample.IsAtLeast)
         where threshold.Decide(value) != false && series.Matches(sample.Series)
-        let detail = Invariant($"{sample.Value:0.###} {threshold.Comparison} {threshold.Limit}")
-        let message = ThresholdWords.Of(rule, threshold, sample.Series, value)
+        let evidence = new SeriesEvidence(sample.Value, threshold.Comparison, threshold.Limit) { IsAtLeast = sample.IsAtLeast }
         let target = ProblemTarget.Of(rule, sample.Series)
-        select new Finding(target, message, sample.Value, detail)
+        select new Finding(target, new() { Series = evidence }, sample.Value)
         {
             IsLowerBound = sample.IsAtLeast,
             Activity = ActivityOf(target.For(ProblemKinds.Custom), series, facts.Systems),

@@ -3,8 +3,7 @@ using Quorate.Gateway.Operations.Notifications;
 using Quorate.Server.Cluster.Nodes;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Primitives.Cache;
-using static Quorate.Contracts.ProblemTarget;
-using static System.FormattableString;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -100,8 +99,7 @@ internal sealed class GatewayRules(
 
     [Finds(ProblemKinds.RedisAway)]
     public static IEnumerable<Finding> RedisAway(GatewayFacts facts) => facts.Redis is { State: RedisStates.Down } redis
-        ? [new(Named(redis.Address), $"Redis at {redis.Address} is unreachable. The cache continues without it.",
-            Detail: redis.Failure) { Grace = Restarts.Grace }]
+        ? [new(Named(redis.Address), OfError(redis.Failure)) { Grace = Restarts.Grace }]
         : [];
 
     [Finds(ProblemKinds.CertificateEnding)]
@@ -110,10 +108,8 @@ internal sealed class GatewayRules(
             from node in facts.Topology.Nodes
             where node.CertificateEndsAt is not null
             select KeyValuePair.Create(node.Id, node.CertificateEndsAt!.Value))
-        let day = Invariant($"{certificate.Value:yyyy-MM-dd}")
         let daysLeft = (certificate.Value - facts.Now).TotalDays
-        select new Finding(
-            Named(certificate.Key), $"Certificate {certificate.Key} expires on {day}.", Detail: day, Measure: daysLeft);
+        select new Finding(Named(certificate.Key), new() { Gateway = new() { ExpiresAt = certificate.Value } }, Measure: daysLeft);
 
     [Finds(ProblemKinds.ArchiveBehind)]
     public static IEnumerable<Finding> ArchiveBehind(GatewayFacts facts)
@@ -121,7 +117,7 @@ internal sealed class GatewayRules(
         if (facts is { Archive.MissingSince: not null, Topology.HasQuorum: true })
         {
             var detail = facts.Archive.Failure ?? "The database has not kept up with the buffered history.";
-            yield return new(WholeCluster, "History cannot be written to the database.", Detail: detail)
+            yield return new(WholeCluster, OfError(detail))
             {
                 IsUnknown = facts.IsArchiveRecovering,
             };
@@ -132,32 +128,30 @@ internal sealed class GatewayRules(
     public static IEnumerable<Finding> FailingChannels(GatewayFacts facts) =>
         from channel in facts.Failing
         where channel.Failure is not null
-        let message = facts.WithoutView.Contains(channel.Name)
-            ? $"The saved view of {channel.Name} does not exist, so it receives only outages of the cluster."
-            : $"Notifications cannot be sent to {channel.Name}."
-        select new Finding(Named(channel.Name), message, Detail: channel.Failure);
+        let evidence = new GatewayEvidence { LacksView = facts.WithoutView.Contains(channel.Name) }
+        select new Finding(Named(channel.Name), new() { Gateway = evidence, Error = channel.Failure });
 
     [Finds(ProblemKinds.MonitoringFailed)]
     public static IEnumerable<Finding> FailedTasks(GatewayFacts facts) =>
         from fault in facts.Faults
-        let message = $"The monitoring task '{fault.Task}' has failed, so its results may be missing or stale."
-        select new Finding(Named(fault.Task), message, Detail: fault.Error);
+        select new Finding(Named(fault.Task), OfError(fault.Error));
 
     [Finds(ProblemKinds.GatewayMissing)]
     public static IEnumerable<Finding> Missing(GatewayFacts facts) =>
         from each in facts.Topology.Gateways ?? []
         where each.MissingSince is not null
-        select new Finding(Named(each.Id), $"Gateway {each.Id} is missing.", Since: each.MissingSince);
+        select new Finding(Named(each.Id), new() { Gateway = new() }, Since: each.MissingSince);
 
     [Finds(ProblemKinds.GatewayStalled)]
     public static IEnumerable<Finding> Stalled(GatewayFacts facts) =>
         facts.Stall is { IsOfStart: false, Length.TotalSeconds: var seconds }
-        ? [new(Named(facts.Gateway), Invariant($"Gateway {facts.Gateway} stalled for {seconds:N0} seconds."), Math.Round(seconds))]
+        ? [new(Named(facts.Gateway), new() { Gateway = new() { StalledSeconds = Math.Round(seconds) } }, Math.Round(seconds))]
         : [];
 
     [Finds(ProblemKinds.RecordUnreadable)]
     public static IEnumerable<Finding> Unreadable(GatewayFacts facts) =>
         from each in facts.Unreadable
-        select new Finding(Named(each.Name), $"The stored record '{each.Name}' cannot be read. It is kept, but has no effect.",
-            Detail: each.Error);
+        select new Finding(Named(each.Name), OfError(each.Error));
+
+    private static ProblemEvidence OfError(string? error) => new() { Gateway = new(), Error = error };
 }

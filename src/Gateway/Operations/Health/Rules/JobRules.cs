@@ -2,13 +2,12 @@ using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment.Queues;
 using Quorate.Gateway.Operations.Health.Recency;
 using Quorate.Server.Platform.Metrics;
-using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Operations.Health.Finding;
+using static Quorate.Common.Problems.ProblemTarget;
 using JobQueue = Quorate.Gateway.Backends.Systems.Assessed<Quorate.Contracts.SystemQueue, Quorate.Gateway.Backends.Systems.Assessment.Queues.JobAssessment>;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
-/// <summary>Words the assessments of job queues as findings. A value that is not available raises no problem.</summary>
+/// <summary>Reports the assessments of job queues as findings. A value that is not available raises no problem.</summary>
 internal sealed class JobRules(SystemRules systems) : IRuleArea
 {
     public AreaFacts Read(DateTimeOffset now) => new Facts(systems.Read(now));
@@ -17,7 +16,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     public static IEnumerable<Finding> Unattended(Facts facts) =>
         from queue in facts.Queues
         where queue.Assessment.Wait == JobWait.Unattended
-        select OfWaiting(queue, $"{NameOf(queue)} has {WaitingOf(queue)} but no worker.");
+        select OfWaiting(queue, WaitingOf(queue));
 
     /// <summary>A paused queue that keeps growing still fills the memory of Redis.</summary>
     [Finds(ProblemKinds.JobsGrowing)]
@@ -25,9 +24,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         from queue in facts.Queues
         let assessed = queue.Assessment
         where assessed.Trend?.GrowthPerSecond is null or > 0 && assessed.Wait != JobWait.Unattended
-        let paused = assessed.Jobs.IsPaused == true ? " is paused and" : ""
-        let message = $"{NameOf(queue)}{paused} keeps growing: it has {WaitingOf(queue)}."
-        select OfGrowth(Of(queue.Row), message, assessed.Waiting, assessed.Trend, assessed.ReadAt);
+        select Finding.OfGrowth(Of(queue.Row), new() { Jobs = WaitingOf(queue) }, assessed.Waiting, assessed.Trend, assessed.ReadAt);
 
     [Finds(ProblemKinds.JobsBehind)]
     public static IEnumerable<Finding> Behind(Facts facts) =>
@@ -48,7 +45,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             }
             else if (assessed.Jobs.Failed is > 0 and { } failed && !mayStillRetry)
             {
-                yield return new(Of(queue.Row), $"{NameOf(queue)} has {Many(failed, "failed job")}.", failed)
+                yield return new(Of(queue.Row), new() { Jobs = new() { Failed = failed } }, failed)
                 {
                     Failures = assessed.Queue.FailureTimes,
                     ReadAt = assessed.Queue.FailuresReadAt ?? assessed.ReadAt,
@@ -61,10 +58,10 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     public static IEnumerable<Finding> Paused(Facts facts) =>
         from queue in facts.Queues
         where queue.Assessment.Wait == JobWait.Paused
-        select OfWaiting(queue, $"{NameOf(queue)} is paused and has {WaitingOf(queue)}.");
+        select OfWaiting(queue, WaitingOf(queue));
 
-    private static Finding OfWaiting(JobQueue queue, string message) =>
-        new(Of(queue.Row), message, queue.Assessment.Waiting)
+    private static Finding OfWaiting(JobQueue queue, JobsEvidence evidence) =>
+        new(Of(queue.Row), new() { Jobs = evidence }, queue.Assessment.Waiting)
         {
             Activity = queue.Assessment.Activity,
             BeganAt = queue.Assessment.OverdueSince,
@@ -76,36 +73,39 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     {
         var assessed = queue.Assessment;
         var wait = assessed.ReadyWait;
-        var evidence = assessed.Queue.Counts.OldestAt is null ? "Their number has not decreased for" : "The oldest has waited";
+        var basis = assessed.Queue.Counts.OldestAt is null ? JobWaitBases.NoDecrease : JobWaitBases.OldestReady;
         var isOverdue = assessed.OverdueWait.TotalSeconds > wait.Value;
         if (isOverdue)
         {
             wait = new(assessed.OverdueWait.TotalSeconds);
-            evidence = "The oldest has been due for";
+            basis = JobWaitBases.OldestOverdue;
         }
 
         // Bull delays the jobs that exceed its rate limit. Any other overdue jobs must be seen to drain.
         var mayDrain = assessed.MayDrain && (!isOverdue || assessed.IsThrottled || assessed.Trend?.GrowthPerSecond < 0);
-        var minutes = wait.Qualifier + Many((long)(wait.Value / 60), "minute");
-        var message = $"{NameOf(queue)} is backlogged: it has {WaitingOf(queue)}. {evidence} {minutes}.{WorkersOf(assessed)}";
-        return OfWaiting(queue, message) with
+        var evidence = WaitingOf(queue) with
+        {
+            WaitMinutes = (long)(wait.Value / 60),
+            WaitBasis = basis,
+            IsAtLeast = wait.IsAtLeast,
+            Obstacle = ObstacleOf(assessed),
+        };
+        return OfWaiting(queue, evidence) with
         {
             Measure = wait.Value,
             IsLowerBound = wait.IsAtLeast,
-            Cause = assessed.IsThrottled ? SystemCauses.RateLimited : null,
-            Grace = mayDrain ? MaxGrace : default,
+            Grace = mayDrain ? Finding.MaxGrace : default,
             BeganAt = assessed.WaitingSince,
         };
     }
 
-    /// <summary>Returns a sentence on why the workers may not take the jobs, after a space; or nothing.</summary>
-    private static string WorkersOf(JobAssessment assessed) => assessed switch
+    private static string? ObstacleOf(JobAssessment assessed) => assessed switch
     {
-        { Jobs.Workers: null } => " The number of workers is not available.",
-        _ when assessed.Queue.QuietWorkers == assessed.Jobs.Workers => " All of its workers are quiet.",
-        { IsThrottled: true } => " The queue is rate limited.",
-        { Jobs: { Library: JobLibraries.Rq, Overdue: > 0 } } => " Only a worker with --with-scheduler moves overdue jobs.",
-        _ => "",
+        { IsThrottled: true } => JobObstacles.RateLimited,
+        { Jobs.Workers: null } => JobObstacles.WorkersUnknown,
+        _ when assessed.Queue.QuietWorkers == assessed.Jobs.Workers => JobObstacles.WorkersQuiet,
+        { Jobs: { Library: JobLibraries.Rq, Overdue: > 0 } } => JobObstacles.NeedsScheduler,
+        _ => null,
     };
 
     /// <summary>Whether many jobs have just run out of retries. Their wave is then the more important one.</summary>
@@ -119,10 +119,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     private static Finding OfRetries(JobQueue queue, FailingJobs wave)
     {
         var failed = queue.Assessment.Jobs.Failed ?? 0;
-        var count = (wave.IsAtLeast ? "at least " : "") + Many(wave.Count, "failing job");
-        var others = failed > 0 ? $", and {Many(failed, "failed job")} with none" : "";
-        var message = $"{NameOf(queue)} has {count} with retries left{others}.";
-        return new(Of(queue.Row), message, wave.Count, wave.State, Measure: Math.Max(wave.Count, failed))
+        var evidence = new JobsEvidence { Failing = wave.Count, FailingState = wave.State, Failed = failed, IsAtLeast = wave.IsAtLeast };
+        return new(Of(queue.Row), new() { Jobs = evidence }, wave.Count, Measure: Math.Max(wave.Count, failed))
         {
             Failures = FailureTimes.Of([wave.Since, wave.LastAt], wave.IsAtLeast),
             BeganAt = wave.Since,
@@ -136,14 +134,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         problem.Kind == ProblemKinds.JobsFailed && jobs is { States: [_, ..] }
         && !jobs.States.Contains(JobStates.Failed);
 
-    private static string NameOf(JobQueue queue) => $"Job queue '{queue.Row.Name}' in {queue.Row.System}";
-
-    private static string WaitingOf(JobQueue queue) => queue.Assessment.Jobs switch
+    private static JobsEvidence WaitingOf(JobQueue queue)
     {
-        { Ready: > 0 and var ready, Overdue: > 0 and var late } => $"{Many(ready, "ready job")} and {Many(late, "overdue job")}",
-        { Overdue: > 0 and var late } => Many(late, "overdue job"),
-        var jobs => Many(jobs.Ready ?? 0, "ready job"),
-    };
+        var jobs = queue.Assessment.Jobs;
+        return new() { Ready = jobs.Ready, Overdue = jobs.Overdue, IsPaused = jobs.IsPaused == true };
+    }
 
     public sealed record Facts(SystemFacts Systems) : AreaFacts
     {

@@ -1,7 +1,6 @@
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Server.Platform.Hosting;
-using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Operations.Health.Finding;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -12,8 +11,7 @@ internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since,
 {
     private const int Enough = 3;
 
-    /// <summary>All holders, as <see cref="JoinedNames"/> lists them.</summary>
-    public string? Holders { get; init; } = Holder;
+    public IReadOnlyList<string> Holders { get; init; } = Holder is null ? [] : [Holder];
 
     public DateTimeOffset? HeldSince { get; init; }
 
@@ -72,7 +70,7 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
             let item = facts.Find(alert.Problem.Subject!)
             where item is { Holder: not null }
             where item.GaveUp > 0 || item.IsRetried
-                || (JoinedNames.Includes(alert.Peak?.Detail, item.Holder!) && item.HeldSince <= alert.Peak?.At)
+                || (alert.Peak?.Evidence.Lock?.Holders?.Contains(item.Holder) == true && item.HeldSince <= alert.Peak.At)
 
             // A threshold for this very lock also decides about an alert that fires already.
             let hasThreshold = OverrideScope.MostSpecific(facts.Overrides, Named(item.Name))?.Threshold is not null
@@ -90,11 +88,13 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
 
     private static Finding FindingOf(LockFacts item, DateTimeOffset since, double times)
     {
-        var holders = item.Holder is null ? "" : $", and it is held by {item.Holders}";
-        var message = item.Waiters == 0
-            ? $"Lock '{item.Name}' is stuck: it is still held by {item.Holders}. Its waiters gave up."
-            : $"Lock '{item.Name}' is stuck: {Waits(item.Waiters, "client")}{holders}.";
-        return new(Named(item.Name), message, item.Waiters, item.Holders, since, times);
+        var evidence = new LockEvidence
+        {
+            Waiters = item.Waiters,
+            Holders = [.. item.Holders.Take(JoinedNames.MaxNamed)],
+            HolderCount = item.Holders.Count,
+        };
+        return new(Named(item.Name), new() { Lock = evidence }, item.Waiters, since, times);
     }
 
     private static LockFacts Of(string name, ClusterState state)
@@ -113,7 +113,7 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
         var since = waits.Count == 0 ? default : Times.Of(waits.Select(wait => wait.Since).Concat(attempts).Min());
         return new(name, waits.Count, since, hold?.Owner)
         {
-            Holders = JoinedNames.Of([.. item?.Holds.Select(each => each.Owner) ?? []]),
+            Holders = [.. item?.Holds.Select(each => each.Owner) ?? []],
             HeldSince = Times.Of(hold?.AcquiredAt),
             UsualWait = LockFacts.Usual(LockTransitionKind.Waiting, LockTransitionKind.Granted, steps),
             UsualHold = LockFacts.Usual(LockTransitionKind.Granted, LockTransitionKind.Released, steps),
@@ -134,7 +134,7 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
         public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
             Find(problem.Subject!) is not { } item ? null : AlertFigures.Of(
             Now,
-            AlertFigures.Text("holder", item.Holders),
+            AlertFigures.Text("holder", JoinedNames.Of(item.Holders)),
             AlertFigures.Time("held_since", item.HeldSince),
             AlertFigures.Value("waiters", item.Waiters, "clients"),
             AlertFigures.Value("gave_up", item.GaveUp, "clients"));

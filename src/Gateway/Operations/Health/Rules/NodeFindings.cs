@@ -1,9 +1,8 @@
-using static Quorate.Contracts.ProblemTarget;
-using static System.FormattableString;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
-/// <summary>Words the assessed conditions of the nodes as findings. It assesses nothing itself.</summary>
+/// <summary>Reports the assessed conditions of the nodes as findings. It assesses nothing itself.</summary>
 internal static class NodeFindings
 {
     /// <summary>The links of a node that restarts come back a moment after the node itself.</summary>
@@ -16,13 +15,20 @@ internal static class NodeFindings
     {
         foreach (var node in facts.Topology.Nodes)
         {
-            if (FaultOf(node, facts) is not { } fault)
+            if (node.Condition is not (NodeConditions.Down or NodeConditions.NotReachable or NodeConditions.Partitioned))
             {
                 continue;
             }
 
             var isOnlyUnreachableHere = node.Condition == NodeConditions.NotReachable && facts.Topology.HasQuorum;
-            var finding = new Finding(Named(node.Id), $"{node.Id} {fault}.", Detail: node.Health)
+            var evidence = new NodeEvidence
+            {
+                Condition = node.Condition,
+                IsStopped = node.IsStopped,
+                Gateway = node.Condition == NodeConditions.NotReachable ? facts.Gateway : null,
+                LacksQuorum = node.Condition == NodeConditions.Partitioned && !facts.Topology.HasQuorum,
+            };
+            var finding = new Finding(Named(node.Id), new() { Node = evidence })
             {
                 Cause = node.Condition == NodeConditions.Down ? null : node.Condition,
                 BeganAt = node.ConditionSince,
@@ -47,9 +53,15 @@ internal static class NodeFindings
                 continue;
             }
 
-            var risk = node.Voter && topology.FaultTolerance == 0 ? " One more failure can stop writes." : "";
-            var detail = node.LagEntries is { } entries ? Invariant($"{entries}") : null;
-            yield return new(Named(node.Id), $"{node.Id} is {LagOf(node)}.{risk}", node.LagSeconds, detail)
+            var evidence = new NodeEvidence
+            {
+                Condition = node.Condition,
+                LagSeconds = node.LagSeconds,
+                LagEntries = node.LagEntries,
+                IsLagAtLeast = node.IsLagAtLeast,
+                EndangersWrites = node.Voter && topology.FaultTolerance == 0,
+            };
+            yield return new(Named(node.Id), new() { Node = evidence }, node.LagSeconds)
             {
                 IsUnknown = node.Condition != NodeConditions.Behind,
                 IsLowerBound = node.IsLagAtLeast,
@@ -65,13 +77,12 @@ internal static class NodeFindings
     {
         var topology = facts.Topology;
         var healthy = topology.HealthyVoters;
+        var voters = new QuorumEvidence { Voters = topology.Voters, HealthyVoters = healthy };
         var missing = topology.Nodes.Where(node => node is { Voter: true, CanTakeOver: false }).ToList();
         if (missing is [] && BrokenLink(topology) is { } link)
         {
-            var way = $"from {link.From} to {link.To}";
-            var fault = link.IsSlow ? $"the link {way} is too slow for an election" : $"there is no contact {way}";
-            var risk = $"The leader's failure can stop writes: {fault}.";
-            return new(WholeCluster, risk, healthy)
+            var evidence = voters with { BrokenLink = new(link.From, link.To), IsLinkSlow = link.IsSlow };
+            return new(WholeCluster, new() { Quorum = evidence }, healthy)
             {
                 Cause = NodeCauses.LinkBroken,
                 IsUnknown = facts.Now - link.Since < MinLinkFault,
@@ -80,7 +91,6 @@ internal static class NodeFindings
         }
 
         var failed = missing.FindAll(node => node.Condition is NodeConditions.Down or NodeConditions.Partitioned);
-        var message = $"One more failure will stop writes: {healthy} of {topology.Voters} voters are healthy.";
 
         // A node that has just restored the quorum is not yet healthy, so the count would be below a majority.
         var isReturning = healthy <= topology.Voters / 2
@@ -89,7 +99,7 @@ internal static class NodeFindings
         // A log backend can need all of its replicas.
         var needsAll = topology.Engine is not null && missing is [];
         var hasCause = failed is not [] || needsAll;
-        var finding = new Finding(WholeCluster, message, healthy)
+        var finding = new Finding(WholeCluster, new() { Quorum = voters }, healthy)
         {
             IsUnknown = isReturning || !hasCause,
             SuspectedAt = facts.SpareLostAt,
@@ -103,32 +113,7 @@ internal static class NodeFindings
         var followers = topology.Nodes.Where(node => node.Voter && node.Id != topology.Leader)
             .Select(node => node.Id).ToList();
         return topology.Links
-            .Where(link => !link.CarriesElection && followers.Contains(link.From) && followers.Contains(link.To))
+            .Where(link => link.IsBroken && followers.Contains(link.From) && followers.Contains(link.To))
             .MinBy(link => link.Since);
-    }
-
-    private static string? FaultOf(NodeView node, ClusterFacts facts) => node.Condition switch
-    {
-        NodeConditions.Down => node.Health == NodeHealths.Stopped ? "is down (stopped)" : "is down (not responding)",
-        NodeConditions.NotReachable => $"is not reachable from gateway {facts.Gateway}",
-        NodeConditions.Partitioned when facts.Topology.HasQuorum => "is partitioned from the leader",
-        NodeConditions.Partitioned => "is partitioned from other voters",
-        _ => null,
-    };
-
-    private static string LagOf(NodeView node)
-    {
-        if (node.Condition == NodeConditions.CatchingUp)
-        {
-            return "catching up";
-        }
-
-        if (node is not { LagSeconds: >= 1 and var seconds, LagEntries: { } entries })
-        {
-            return "behind the leader";
-        }
-
-        var bound = node.IsLagAtLeast ? "over " : "";
-        return Invariant($"{bound}{seconds:N0} s ({entries:N0} {(entries == 1 ? "entry" : "entries")}) behind the leader");
     }
 }

@@ -2,9 +2,8 @@ using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Operations.Health.Recency;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
-using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Operations.Health.Finding;
-using static System.FormattableString;
+using static Quorate.Common.Problems.Counts;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -69,44 +68,41 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
         from queue in facts.Queues
         where queue.Fill > 0
         let percent = Math.Round(100 * queue.Fill)
-        let word = queue.Fill < 1 ? "nearly full" : "full"
-        let message =
-            Invariant($"Queue '{queue.Name}' is {word}, at {percent}% of its limit. Messages beyond it are rejected.")
-        select new Finding(Named(queue.Name), message, percent, Measure: 100 * queue.Fill);
+        let evidence = new QueueEvidence { PercentOfLimit = percent, IsFull = queue.Fill >= 1 }
+        select new Finding(Named(queue.Name), new() { Queue = evidence }, percent, Measure: 100 * queue.Fill);
 
     [Finds(ProblemKinds.QueueAbandoned), Finds(ProblemKinds.QueueUnattended)]
     public static IEnumerable<Finding> Unattended(Facts facts) =>
         from queue in facts.Queues
         where IsUnattended(queue, facts.Now)
-        let message = $"Queue '{queue.Name}' has {Many(queue.Ready, "ready message")} but no consumer."
-        select new Finding(Named(queue.Name), message, queue.Ready, Since: queue.LastTakenAt > queue.OldestAt ? queue.LastTakenAt
-            : queue.OldestAt);
+        let since = queue.LastTakenAt > queue.OldestAt ? queue.LastTakenAt : queue.OldestAt
+        select new Finding(Named(queue.Name), ReadyOf(queue), queue.Ready, since);
 
     [Finds(ProblemKinds.QueueBehind)]
     public static IEnumerable<Finding> Behind(Facts facts) =>
         from queue in facts.Queues
         where queue.Ready > 0 && !IsUnattended(queue, facts.Now)
-        let message = $"Queue '{queue.Name}' is backlogged: {Waits(queue.Ready, "message")} for its consumers."
-        select new Finding(Named(queue.Name), message, queue.Ready, Since: queue.OldestAt)
+        select new Finding(Named(queue.Name), ReadyOf(queue), queue.Ready, Since: queue.OldestAt)
         {
-            Grace = queue.MayDrain ? MaxGrace : default,
+            Grace = queue.MayDrain ? Finding.MaxGrace : default,
         };
 
     [Finds(ProblemKinds.QueueGrowing)]
     public static IEnumerable<Finding> Growing(Facts facts) =>
         from queue in facts.Queues
         where queue.Trend?.GrowthPerSecond is null or > 0 && !IsUnattended(queue, facts.Now)
-        let message = $"Queue '{queue.Name}' keeps growing: {Waits(queue.Ready, "message")}."
-        select OfGrowth(Named(queue.Name), message, queue.Ready, queue.Trend, facts.Now);
+        select Finding.OfGrowth(Named(queue.Name), ReadyOf(queue), queue.Ready, queue.Trend, facts.Now);
 
     [Finds(ProblemKinds.DeadLetters)]
     public static IEnumerable<Finding> DeadLetters(Facts facts) =>
         from queue in facts.Queues
         where queue.Dead > 0
-        select new Finding(Named(queue.Name), $"Queue '{queue.Name}' has {Many(queue.Dead, "dead letter")}.", queue.Dead)
+        select new Finding(Named(queue.Name), new() { Queue = new() { Dead = queue.Dead } }, queue.Dead)
         {
             Failures = queue.DeadTimes,
         };
+
+    private static ProblemEvidence ReadyOf(QueueFacts queue) => new() { Queue = new() { Ready = queue.Ready } };
 
     private static bool IsUnattended(QueueFacts queue, DateTimeOffset now) =>
         queue.Ready > 0 && !ConsumerPresence.IsPresent(queue.LastTakenAt, now);

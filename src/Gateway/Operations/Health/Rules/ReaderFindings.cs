@@ -1,10 +1,9 @@
-using static Quorate.Gateway.Operations.Health.Finding;
 using Reader = Quorate.Gateway.Backends.Systems.Assessed<Quorate.Contracts.SystemLag, Quorate.Gateway.Backends.Systems.Assessment.Readers.ReaderAssessment>;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <summary>
-/// Words the assessments of consumer groups and replicas as findings, and says how long routine work lasts.
+/// Reports the assessments of consumer groups and replicas as findings, and says how long routine work lasts.
 /// </summary>
 internal static class ReaderFindings
 {
@@ -16,27 +15,23 @@ internal static class ReaderFindings
     /// <summary>A server that is down has the problem of its member.</summary>
     public static bool IsStuck(Reader reader) =>
         (reader.Assessment.IsStuck || reader.Row.Lost > 0)
-        && reader.Row is not { Type: "replica", Condition: NodeConditions.Down };
+        && reader.Row is not { Type: "replica", IsDown: true };
 
     public static Finding Stuck(Reader reader, SystemFacts facts)
     {
         var (row, assessed) = reader;
-        var unit = row.Unit[..^1];
-        var verb = assessed.IsStuck ? $"has {row.State} and is" : "is";
-        var count = new Estimate(row.Behind, row.IsCountCapped).Qualifier + Many(row.Behind, unit);
-        var message = $"'{row.Name}' in {row.System} {verb} {count} behind '{row.Reads}'.";
-        if (row.Lost is { } lost)
+        var evidence = new LagEvidence
         {
-            message += $" It lost up to {Many(lost, unit)}, deleted unread.";
-        }
-
-        if (row.Caveats?.Contains(SystemCaveats.NoCommit) == true)
-        {
-            message += " Partitions without a commit count from their start.";
-        }
-
+            State = assessed.IsStuck ? row.State : null,
+            Behind = row.Behind,
+            Unit = row.Unit,
+            IsAtLeast = row.IsCountCapped,
+            HasLostRecords = row.Lost > 0,
+            Lost = row.Lost,
+            LacksCommit = row.Caveats?.Contains(SystemCaveats.NoCommit) == true,
+        };
         var cause = row.Lost > 0 ? SystemCauses.RecordsLost : null;
-        return new(ProblemTarget.Of(row), message, row.Behind + (row.Lost ?? 0), Detail: cause ?? row.State)
+        return new(ProblemTarget.Of(row), new() { Lag = evidence }, row.Behind + (row.Lost ?? 0))
         {
             Cause = cause,
             IsValueAtLeast = row.IsCountCapped,
@@ -50,14 +45,13 @@ internal static class ReaderFindings
     public static Finding Behind(Reader reader, SystemFacts facts)
     {
         var (row, assessed) = reader;
-        var lag = assessed.Age.Qualifier + Many((long)assessed.Age.Value, "second");
-        var message = $"'{row.Name}' in {row.System} is {lag} behind '{row.Reads}'.";
-        return new(ProblemTarget.Of(row), message, Math.Round(assessed.Age.Value))
+        var evidence = new LagEvidence { BehindSeconds = Math.Floor(assessed.Age.Value), IsAtLeast = assessed.Age.IsAtLeast };
+        return new(ProblemTarget.Of(row), new() { Lag = evidence }, Math.Round(assessed.Age.Value))
         {
             IsLowerBound = assessed.Age.IsAtLeast,
             IsValueAtLeast = assessed.Age.IsAtLeast,
             Activity = assessed.Activity,
-            Grace = assessed.MayDrain ? MaxGrace : GraceOfAge(reader, facts),
+            Grace = assessed.MayDrain ? Finding.MaxGrace : GraceOfAge(reader, facts),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(row.System),
         };
     }

@@ -1,8 +1,7 @@
 using Quorate.Server.Replication.Blobs;
 using Quorate.Server.Replication.ReadReplicas;
 using Quorate.Server.Replication.Regions;
-using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Operations.Health.Finding;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -33,8 +32,7 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
         from region in facts.View.Regions
         where region.Phase == RegionPhases.Disconnected
         let unsent = region.Local ? region.QueueSize : default(long?)
-        let backlog = unsent is null ? "" : $" and has {Many(region.QueueSize, "unsent change")}"
-        select new Finding(Named(region.Id), $"Region {region.Id} is disconnected{backlog}.", unsent, region.Error)
+        select new Finding(Named(region.Id), OfChanges(unsent) with { Error = region.Error }, unsent)
         {
             Grace = facts.NeverConnected.Contains(region.Id) ? FirstConnection : default,
         };
@@ -45,21 +43,20 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
         where link.State == RegionLinkStates.Behind
         group link by link.To into links
         let worst = links.MaxBy(link => link.LagSeconds)!
-        let message = $"Region {links.Key} is {Many(worst.LagOperations, "change")} behind {worst.From}."
-        select new Finding(Named(links.Key), message, worst.LagOperations, worst.From, Measure: worst.LagSeconds);
+        select new Finding(Named(links.Key), OfChanges(worst.LagOperations, worst.From), worst.LagOperations,
+            Measure: worst.LagSeconds);
 
     [Finds(ProblemKinds.DeletionsHeld)]
     public static IEnumerable<Finding> HeldDeletions(Facts facts) =>
         from region in facts.View.Regions
         where region.Held > 0
-        select new Finding(Named(region.Id),
-            $"The deletion guard in region {region.Id} is holding {Many(region.Held, "deletion")}.", region.Held);
+        select new Finding(Named(region.Id), new() { Replication = new() { Deletions = region.Held } }, region.Held);
 
     /// <summary>All regions converge on the same conflicts. Until then, the region with the most counts.</summary>
     [Finds(ProblemKinds.ConflictsOpen)]
     public static IEnumerable<Finding> OpenConflicts(Facts facts) =>
         facts.View.Regions.MaxBy(each => each.Conflicts) is { Conflicts: > 0 } region
-        ? [new(Named(region.Id), $"{Waits(region.Conflicts, "document conflict")} to be resolved.", region.Conflicts)]
+        ? [new(Named(region.Id), new() { Replication = new() { Conflicts = region.Conflicts } }, region.Conflicts)]
         : [];
 
     /// <summary>A replica without lag may be reading from another gateway.</summary>
@@ -67,9 +64,8 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
     public static IEnumerable<Finding> ReplicasAway(Facts facts) =>
         from replica in facts.Replicas
         where replica.State == FollowerStates.Disconnected
-        let message = $"Read replica {replica.Id} is disconnected and {Many(replica.LagOperations, "change")} behind."
-        select new Finding(
-            Named(replica.Id), message, replica.LagOperations, Since: replica.LastContact, Measure: replica.LagSeconds)
+        let changes = replica.LagOperations
+        select new Finding(Named(replica.Id), OfChanges(changes), changes, replica.LastContact, replica.LagSeconds)
         {
             // The restart of this gateway has disconnected the replica, which needs time to return.
             Grace = replica.LastContact < facts.StartedAt ? FirstConnection : default,
@@ -81,8 +77,8 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
     public static IEnumerable<Finding> ReplicasBehind(Facts facts) =>
         from replica in facts.Replicas
         where replica.State != FollowerStates.Disconnected
-        let message = $"Read replica {replica.Id} is {Many(replica.LagOperations, "change")} behind."
-        select new Finding(Named(replica.Id), message, replica.LagOperations, Measure: replica.LagSeconds)
+        let changes = replica.LagOperations
+        select new Finding(Named(replica.Id), OfChanges(changes), changes, Measure: replica.LagSeconds)
         {
             IsLowerBound = replica.IsAtLeast,
         };
@@ -91,15 +87,17 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
     public static IEnumerable<Finding> MissingChunks(Facts facts) =>
         from node in facts.Chunks
         where node.Reachable && node.Missing > 0
-        select new Finding(Named(node.Node), $"{node.Node} is missing {Many(node.Missing, "blob chunk")}.", node.Missing);
+        select new Finding(Named(node.Node), new() { Node = new() { Chunks = node.Missing } }, node.Missing);
 
     [Finds(ProblemKinds.ChunksDamaged)]
     public static IEnumerable<Finding> DamagedChunks(Facts facts) =>
         from node in facts.Chunks
         let damaged = node.Corrupt - node.Repaired
         where damaged > 0
-        select new Finding(
-            Named(node.Node), $"{node.Node} has {Many(damaged, "corrupt blob chunk")} that could not be repaired.", damaged);
+        select new Finding(Named(node.Node), new() { Node = new() { Chunks = damaged } }, damaged);
+
+    private static ProblemEvidence OfChanges(long? changes, string? from = null) =>
+        new() { Replication = new() { Changes = changes, From = from } };
 
     public sealed record Facts(RegionsView View, IReadOnlyList<FollowerView> Replicas, IReadOnlyList<NodeBlobsView> Chunks)
         : AreaFacts
@@ -117,7 +115,7 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
         public override bool IsUnknown(HealthProblem problem) => problem.Kind switch
         {
             ProblemKinds.RegionBehind =>
-                View.Links.Any(link => link.To == problem.Subject && link.From == problem.Detail
+                View.Links.Any(link => link.To == problem.Subject && link.From == problem.Evidence.Replication?.From
                 && (link.IsAtLeast || link.State is RegionLinkStates.Down or RegionLinkStates.Cut)),
             ProblemKinds.RegionAway => View.Regions.Any(
                 region => region is { Phase: RegionPhases.Unknown, Quorum: null } && region.Id == problem.Subject),

@@ -12,6 +12,7 @@ internal static class SystemEndings
     private static string? Describe(HealthProblem problem, SystemPicture system)
     {
         var name = system.View.Name;
+        var affected = problem.Evidence.System?.Server;
         var rows = system.Rows[SystemFacets.Members].Concat(system.Rows[SystemFacets.Leaders]).ToList();
         var servers = rows.OfType<SystemMember>().ToList();
         if (problem.Target.Aspect == ProblemTarget.Evictions)
@@ -22,8 +23,8 @@ internal static class SystemEndings
 
         if (problem.Cause == SystemCauses.NoLeader)
         {
-            var isLed = rows.Exists(row => row.Name == problem.Detail && row.State == SystemStates.Ok);
-            return isLed ? $"'{problem.Detail}' had a leader again." : null;
+            var isLed = rows.Exists(row => row.Name == affected && row.State == SystemStates.Ok);
+            return isLed ? $"'{affected}' had a leader again." : null;
         }
 
         var wasFull = problem.Cause is SystemCauses.OutOfMemory or SystemCauses.NoSpace;
@@ -34,13 +35,13 @@ internal static class SystemEndings
         }
 
         // A server that has stopped responding rejects no write either.
-        if (rows.Exists(row => row.RejectsWrites is not null || row.State is SystemStates.Full
-            or SystemStates.Unreachable or SystemStates.Unknown or SystemStates.Leaderless))
+        if (rows.Exists(row => row.RejectsWrites is not null || row.IsSilent
+            || row.State is SystemStates.Full or SystemStates.Unknown or SystemStates.Leaderless))
         {
             return null;
         }
 
-        var server = servers is [var only] ? only : servers.Find(each => each.Name == problem.Detail);
+        var server = servers is [var only] ? only : servers.Find(each => each.Name == affected);
         if (wasFull && server is { Bytes: { } used, Statistics.MaxMemoryBytes: > 0 and var limit })
         {
             return FormattableString.Invariant(

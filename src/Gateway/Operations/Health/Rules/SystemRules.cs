@@ -2,9 +2,7 @@ using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 using Quorate.Gateway.Operations.Health.Recency;
 using Quorate.Server.Platform.Hosting;
-using static Quorate.Contracts.ProblemTarget;
-using static Quorate.Gateway.Operations.Health.Finding;
-using static System.FormattableString;
+using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
@@ -69,7 +67,8 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     public override AlertEvidence? EvidenceOf(HealthProblem problem)
     {
         var servers = SystemOf(problem.Target)?.Rows[SystemFacets.Members].Where(_ => problem.Kind == ProblemKinds.SystemDegraded);
-        var server = servers?.FirstOrDefault(row => row.Name == problem.Detail || row.State == SystemStates.Full);
+        var named = problem.Evidence.System?.Server;
+        var server = servers?.FirstOrDefault(row => row.Name == named || row.State == SystemStates.Full);
         return AlertFigures.OfRow(server ?? RowOf(problem.Target), ReadAt(problem));
     }
 
@@ -155,9 +154,8 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     public static IEnumerable<Finding> Away(SystemFacts facts) =>
         from system in facts.Systems
         where SystemReach.IsDown(system.View) && !facts.ReadByOthers.Contains(system.View.Name)
-        let state = system.View.Freshness == SystemFreshness.Denied ? "denies access" : "is unreachable"
         let firstPoll = system.View.ReadAt is null ? FirstPoll : default
-        select new Finding(OfSystem(system.View.Name), $"{system.View.Name} {state}.", Detail: system.View.Gaps[0].Why)
+        select new Finding(OfSystem(system.View.Name), FailureOf(system.View))
         {
             Grace = SystemReach.GraceOfStart(system.View, facts.StartedAt) ?? firstPoll,
         };
@@ -166,8 +164,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     public static IEnumerable<Finding> AwayOnlyHere(SystemFacts facts) =>
         from system in facts.Systems
         where SystemReach.IsDown(system.View) && facts.ReadByOthers.Contains(system.View.Name)
-        let message = $"Gateway {facts.Gateway()} cannot read {system.View.Name}. When this began, another gateway could."
-        select new Finding(OfGateway(system.View.Name, facts.Gateway()), message, Detail: system.View.Gaps[0].Why)
+        select new Finding(OfGateway(system.View.Name, facts.Gateway()), FailureOf(system.View))
         {
             Grace = SystemReach.GraceOfStart(system.View, facts.StartedAt) ?? default,
         };
@@ -183,9 +180,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     [Finds(ProblemKinds.SystemConflict)]
     public static IEnumerable<Finding> Conflicts(SystemFacts facts) =>
         from conflict in facts.Rows<SystemConflict>()
-        let claims = string.Join("; ", conflict.Claims)
-        let message = $"Conflict on '{conflict.Name}' in {conflict.System}: {conflict.Type.Replace('_', ' ')} ({claims})."
-        select new Finding(Of(conflict), message, Detail: claims)
+        select new Finding(Of(conflict), new() { System = new() { ConflictType = conflict.Type, Claims = conflict.Claims } })
         {
             Grace = conflict.Type == "two_primaries" ? Failover : default,
         };
@@ -198,21 +193,24 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     public static IEnumerable<Finding> ReadersBehind(SystemFacts facts) =>
         facts.Readers.Where(reader => reader.Assessment.IsBehind).Select(reader => ReaderFindings.Behind(reader, facts));
 
+    private static ProblemEvidence FailureOf(SystemView system)
+    {
+        var gap = system.Gaps[0];
+        var kind = system.Freshness == SystemFreshness.Denied ? FailureKinds.Denied : gap.Kind;
+        return new() { System = new() { FailureKind = kind }, Error = gap.Why };
+    }
+
     /// <summary>A row with a known cause has a finding of its own. A full one counts here as well.</summary>
     private static IEnumerable<Finding> UnhealthyRows(SystemFacts facts) =>
         from system in facts.Systems
         let members = Unexplained(system, SystemFacets.Members)
         let leaders = Unexplained(system, SystemFacets.Leaders)
         let full = system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Full).ToList()
-        let names = string.Join(", ", full.Select(row => row.Name))
-        let partitions = UnhealthyLeadersOf(system, leaders)
-        let message = full.Count > 0
-            ? $"{system.View.Name} rejects writes because it is out of space on {names}."
-            : $"{system.View.Name} has {Many(members, "unhealthy member")} and {partitions}.{UnreachableOf(system)}"
         let mayBeRestart = members <= 1 && full.Count == 0
             && !system.Rows[SystemFacets.Leaders].Any(row => row.State == SystemStates.Leaderless)
         let silent = system.Rows[SystemFacets.Members].Where(row => row.Cause == SystemCauses.NoResponse)
-        select new Finding(OfSystem(system.View.Name), message, members + leaders)
+        let evidence = StateOf(system, full) with { UnhealthyMembers = members, UnhealthyLeaders = leaders }
+        select new Finding(OfSystem(system.View.Name), new() { System = evidence }, members + leaders)
         {
             Cause = full.Concat(silent).FirstOrDefault()?.Cause,
             NewFaultAt = facts.NewFaults.GetValueOrDefault(system.View.Name),
@@ -220,34 +218,16 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             GraceFrom = facts.ChangedAt.GetValueOrDefault(system.View.Name),
         };
 
-    private static string UnhealthyLeadersOf(SystemPicture system, int count)
+    private static SystemEvidence StateOf(SystemPicture system, List<SystemRow> full)
     {
-        var noun = system.View.Kind switch { "etcd" => "Raft log", "redis" => "shard", _ => "partition" };
-        var leaderless = system.Rows[SystemFacets.Leaders].Count(row => row.State == SystemStates.Leaderless);
-        if (leaderless == 0)
+        var unreachable = system.Rows[SystemFacets.Members].Where(row => row.IsSilent).ToList();
+        return new()
         {
-            return Many(count, $"under-replicated {noun}");
-        }
-
-        var others = count > leaderless ? Invariant($" ({count - leaderless:N0} more under-replicated)") : "";
-        return $"{Many(leaderless, noun)} with no leader{others}";
-    }
-
-    private static string UnreachableOf(SystemPicture system)
-    {
-        var members = system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Unreachable).ToList();
-        if (members is [{ Condition: NodeConditions.NotReachable } first, ..])
-        {
-            var names = string.Join(", ", members.Select(row => row.Name));
-            return $" {names} {(members.Count == 1 ? "is" : "are")} {StateWords.Of(first)}.";
-        }
-
-        return members switch
-        {
-            [] => "",
-            [var only] => $" {only.Name} is down, or only the gateway cannot reach it.",
-            [var one, var other] => $" {one.Name} and {other.Name} are down, or only the gateway cannot reach them.",
-            _ => $" {members.Count} members are down, or only the gateway cannot reach them.",
+            Kind = system.View.Kind,
+            Leaderless = system.Rows[SystemFacets.Leaders].Count(row => row.State == SystemStates.Leaderless),
+            Unreachable = unreachable is [] ? null : unreachable.ConvertAll(row => row.Name),
+            HavePeerContact = unreachable is [{ State: SystemStates.NotReachable }, ..],
+            Full = full is [] ? null : full.ConvertAll(row => row.Name),
         };
     }
 
@@ -263,12 +243,15 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         let rows = members.Count > 0 ? members
             : system.Rows[SystemFacets.Leaders].Where(row => row.RejectsWrites is not null).ToList()
         where rows.Count > 0
-        let others = rows.Count > 1
-            ? $" This also affects {Many(rows.Count - 1, members.Count > 0 ? "other member" : "other partition")}." : ""
-        let verb = rows.TrueForAll(row => row.Cause == SystemCauses.NoResponse) ? "may reject" : "rejects"
-        let message = $"{system.View.Name} {verb} writes. {rows[0].RejectsWrites}{others}"
-        let target = OfSystem(system.View.Name, Writes)
-        select new Finding(target, message, rows.Count, rows[0].Name)
+        let evidence = new SystemEvidence
+        {
+            Server = rows[0].Name,
+            Rejection = rows[0].RejectsWrites,
+            IsUncertain = rows.TrueForAll(row => row.Cause == SystemCauses.NoResponse),
+            OtherMembers = members.Count > 0 ? rows.Count - 1 : 0,
+            OtherPartitions = members.Count > 0 ? 0 : rows.Count - 1,
+        }
+        select new Finding(OfSystem(system.View.Name, Writes), new() { System = evidence }, rows.Count)
         {
             IsCritical = true,
             Cause = rows[0].Cause,
@@ -278,16 +261,14 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     private static IEnumerable<Finding> LeaderlessDatabases(SystemFacts facts) =>
         from cluster in facts.Rows<SystemLeader>()
         where cluster.Cause == SystemCauses.NoLeader
-        let message = $"The Patroni cluster '{cluster.Name}' in {cluster.System} has no leader, "
-            + "so its PostgreSQL servers may reject writes."
-        select new Finding(Of(cluster), message, 1, cluster.Name) { IsCritical = true, Cause = cluster.Cause };
+        let evidence = new SystemEvidence { Server = cluster.Name }
+        select new Finding(Of(cluster), new() { System = evidence }, 1) { IsCritical = true, Cause = cluster.Cause };
 
     private static IEnumerable<Finding> EvictedKeys(SystemFacts facts) =>
         from system in facts.Systems
         let members = system.Rows[SystemFacets.Members].OfType<SystemMember>().Where(member => member.EvictedKeys > 0).ToList()
         where members.Count > 0
         let keys = members.Sum(member => member.EvictedKeys ?? 0)
-        let message = $"{system.View.Name} evicted {Many(keys, "key")} in the last {SystemMember.EvictionMinutes} minutes. "
-            + "Locks and queues may be lost."
-        select new Finding(OfSystem(system.View.Name, Evictions), message, keys, members[0].Name) { Cause = Evictions };
+        let evidence = new SystemEvidence { Server = members[0].Name, EvictedKeys = keys }
+        select new Finding(OfSystem(system.View.Name, Evictions), new() { System = evidence }, keys) { Cause = Evictions };
 }

@@ -29,9 +29,13 @@ internal sealed class UpgradeRules(Region region) : IRuleArea
             return [];
         }
 
-        var obstacles = string.Join(' ', facts.Obstacles);
-        var effect = facts.Format < FormatTable.Floor ? ", so writes are rejected" : "";
-        var message = $"The log format is {facts.Format} and cannot be raised to {FormatTable.Newest}{effect}. {obstacles}";
-        return [new Finding(ProblemTarget.WholeCluster, message, facts.Format, Detail: obstacles)];
+        var evidence = new ClusterEvidence
+        {
+            Format = facts.Format,
+            NewestFormat = FormatTable.Newest,
+            RejectsWrites = facts.Format < FormatTable.Floor,
+            Obstacles = facts.Obstacles,
+        };
+        return [new Finding(ProblemTarget.WholeCluster, new() { Cluster = evidence }, facts.Format)];
     }
 }

@@ -34,7 +34,7 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         State("quorate_lock_waiters", state => state.Locks.Waiters, "Requests waiting for a lock.");
         State("quorate_messages", state => state.Queues.Range("").Sum(queue => queue.Length), "Messages in all queues, excluding dead letters.");
         State("quorate_sessions", state => state.Sessions.Count, "Open client sessions.");
-        Node("quorate_node_up", node => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped ? 0 : 1,
+        Node("quorate_node_up", node => node.IsSilent ? 0 : 1,
             "1 while the node responds.");
         meter.CreateObservableGauge(
             "quorate_node_condition",

@@ -101,14 +101,13 @@ public sealed class ClusterMonitor(
             HealthyVoters: raft.Outlook.Able.Count,
             FaultTolerance: Math.Max(raft.Outlook.Margin, 0),
             nodes,
-            [.. assessed.MeasuredLinks.Select(link => Labelled(raft.LinkOf(link)))],
+            [.. assessed.Links.Select(link => Labelled(raft.LinkOf(link)))],
             [.. nodes.GroupBy(node => node.Region).Select(group => new RegionNodes(group.Key, [.. group.Select(node => node.Id)]))],
             [new PartitionView(0, leader?.Id.Value)],
             gateway.Value.FaultInjectionEnabled)
         {
             State = loading is null ? Room(leader) : StateRoom.Unknown,
             Loading = loading,
-            UnmeasuredLinks = raft.Outlook.Unmeasured is [] ? null : raft.Outlook.Unmeasured,
             IsToleranceAtMost = !raft.Outlook.IsProven,
             UnreachableLeader = assessed.UnreachableLeader?.Value,
         };
@@ -142,7 +141,7 @@ public sealed class ClusterMonitor(
         var isStopped = node.Condition == NodeConditions.Down && embedded is { IsRunning: false };
         return view with
         {
-            Health = isStopped ? NodeHealths.Stopped : view.Health,
+            IsStopped = isStopped,
             IsIsolated = embedded is { IsIsolated: true },
             KeyCount = embedded?.Host?.ReadState(state => (long)state.Kv.Count),
             Hlc = hlc is { } shown ? Times.Text(shown) : null,

@@ -18,7 +18,7 @@ internal static class ConsortiumTopology
         var pairs = view.Members.SelectMany(
             one => view.Members.Where(other => other != one), (one, other) => (From: one, To: other))
             .ToLookup(pair => pair.From.Key == view.Key || pair.To.Key == view.Key);
-        var unmeasured = pairs[false].Select(pair => new LinkEnds(pair.From.Name, pair.To.Name)).ToList();
+        var unmeasured = pairs[false].Select(pair => new LinkView(pair.From.Name, pair.To.Name, LinkStates.Unmeasured, null));
         return ofLink with
         {
             Leader = leader,
@@ -28,8 +28,7 @@ internal static class ConsortiumTopology
             HealthyVoters = healthy.Count,
             FaultTolerance = hasQuorum ? view.FaultTolerance ?? 0 : 0,
             Nodes = nodes,
-            Links = [.. pairs[true].Select(pair => LinkOf(pair.From, pair.To, view.Key))],
-            UnmeasuredLinks = unmeasured is [] ? null : unmeasured,
+            Links = [.. pairs[true].Select(pair => LinkOf(pair.From, pair.To, view.Key)), .. unmeasured],
             IsToleranceAtMost = false,
             Regions = [new RegionNodes(own.Region, [.. nodes.Select(node => node.Id)])],
             Partitions = [new PartitionView(0, leader)],
@@ -39,15 +38,18 @@ internal static class ConsortiumTopology
         NodeView NodeOf(ConsortiumMemberView member)
         {
             var condition = view.ConditionOf(member);
-            var health = HealthOf(member, condition);
+
+            // Fault injection only names the cause of a fault that has been observed.
+            var fault = condition == NodeConditions.Healthy ? null : member.InjectedFault;
             var height = member.Height ?? 0;
-            var role = !member.IsConnected || health == NodeHealths.Stopped ? NodeRoles.Offline
+            var role = !member.IsConnected || fault == InjectedFaults.Stopped ? NodeRoles.Offline
                 : member.Name == leader ? NodeRoles.Leader
                 : NodeRoles.Follower;
             return new(
-                member.Name, member.Address ?? "", own.Region, role, Voter: true, health, own.Term, height, height, height, 0, null, null, null, null, null)
+                member.Name, member.Address ?? "", own.Region, role, Voter: true, condition, own.Term, height, height, height, 0, null, null, null, null, null)
             {
-                Condition = condition,
+                IsStopped = fault == InjectedFaults.Stopped,
+                IsIsolated = fault == InjectedFaults.Isolated,
                 CanTakeOver = member.IsHealthy,
                 Organization = member.Organization,
                 Weight = member.Weight,
@@ -63,20 +65,10 @@ internal static class ConsortiumTopology
             .Concat(view.Stake?.Members.Select(member => $"{member.Stake}:{member.Unbonding}") ?? [])
             .Append($"{view.Phase}:{view.FaultTolerance}:{view.Evidence.Count}:{view.Divergences.Count}:{view.Anchoring}"));
 
-    /// <summary>Fault injection only names the cause of a fault that has been observed.</summary>
-    private static string HealthOf(ConsortiumMemberView member, string condition) => (condition, member.InjectedFault) switch
-    {
-        (not NodeConditions.Healthy, NodeHealths.Stopped or NodeHealths.Isolated) => member.InjectedFault,
-
-        // It is connected, but its votes are missing or cannot be trusted.
-        (NodeConditions.Behind, _) => NodeHealths.Isolated,
-        _ => NodeConditions.HealthOf(condition),
-    };
-
     private static LinkView LinkOf(ConsortiumMemberView from, ConsortiumMemberView to, string ownKey)
     {
         var state = from.IsConnected && to.IsConnected ? LinkStates.Up : LinkStates.Down;
-        if (state == LinkStates.Down && (from.InjectedFault == NodeHealths.Isolated || to.InjectedFault == NodeHealths.Isolated))
+        if (state == LinkStates.Down && (from.InjectedFault == InjectedFaults.Isolated || to.InjectedFault == InjectedFaults.Isolated))
         {
             state = LinkStates.Cut;
         }

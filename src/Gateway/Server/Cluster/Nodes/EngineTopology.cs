@@ -20,20 +20,19 @@ internal static class EngineTopology
 
         // The backend does not report the links between its servers.
         var links = copies.SelectMany(
-            one => copies.Where(other => other != one), (one, other) => new LinkEnds(one.Id, other.Id)).ToList();
-        var outlook = QuorumOutlook.Of(leader, health.Needed, copies, [], links);
+            one => copies.Where(other => other != one), (one, other) => new LinkView(one.Id, other.Id, LinkStates.Unmeasured, null)).ToList();
+        var outlook = QuorumOutlook.Of(leader, health.Needed, copies, links);
         NodeView[] nodes = [.. copies.Select(node => WithStopImpact(node, outlook)).DefaultIfEmpty(own)];
         return ofLink with
         {
             Leader = leader,
             LeaderSince = null,
             Voters = nodes.Length,
-            HealthyVoters = nodes.Count(node => node.Health == NodeHealths.Healthy),
+            HealthyVoters = nodes.Count(node => node.Condition == NodeConditions.Healthy),
             FaultTolerance = Math.Max(outlook.Margin, 0),
             IsToleranceAtMost = !outlook.IsProven,
             Nodes = nodes,
-            Links = [],
-            UnmeasuredLinks = links is [] ? null : links,
+            Links = links,
             Regions = [new RegionNodes(own.Region, [.. nodes.Select(node => node.Id)])],
             Partitions = [new PartitionView(0, leader)],
             Engine = new EngineView(link.Address, health.Needed, link.RoundTrip.Figures().P99?.TotalMilliseconds, link.Failure,
@@ -64,7 +63,6 @@ internal static class EngineTopology
             Id = copy.Id,
             Address = copy.Address,
             Role = condition == NodeConditions.Down ? NodeRoles.Offline : role,
-            Health = NodeConditions.HealthOf(condition),
             Condition = condition,
             ConditionSince = null,
             CanTakeOver = copy.IsInSync,

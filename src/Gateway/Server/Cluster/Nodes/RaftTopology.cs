@@ -31,7 +31,7 @@ internal sealed class RaftTopology(ClusterAssessment cluster, TimeSpan now, Date
             region,
             RoleOf(node),
             node.Voter,
-            HealthOf(node),
+            node.Condition,
             last?.Term.Value ?? 0,
             last?.CommitIndex.Value ?? 0,
             last?.AppliedIndex.Value ?? 0,
@@ -46,7 +46,6 @@ internal sealed class RaftTopology(ClusterAssessment cluster, TimeSpan now, Date
             WallClockAheadMs: status is null ? null : ClockAheadMs(node.Node),
             CertificateEndsAt: last?.CertificateEndsAt)
         {
-            Condition = node.Condition,
             ConditionSince = node.Condition == NodeConditions.Healthy ? null : origin + node.Since,
             CanTakeOver = node.CanTakeOver,
             IfStopped = IfStopped(node),
@@ -65,15 +64,8 @@ internal sealed class RaftTopology(ClusterAssessment cluster, TimeSpan now, Date
         return view with
         {
             RoundTripMs = isFromLeader ? AppendRoundTripMs(link.To) : null,
-            Since = view.CarriesElection ? null : origin + link.Since,
+            Since = view.IsBroken ? origin + link.Since : null,
         };
-    }
-
-    /// <summary>The condition outlasts a short election, but no node is <c>healthy</c> without a leader.</summary>
-    private string HealthOf(NodeAssessment node)
-    {
-        var health = NodeConditions.HealthOf(node.Condition);
-        return HasLeader || health == NodeHealths.Unreachable ? health : NodeHealths.Isolated;
     }
 
     private string RoleOf(NodeAssessment node)

@@ -47,6 +47,6 @@ internal sealed class TopologyPace
         topology.State.Level,
         topology.State.QuotaBytes,
         ConsortiumTopology.Fingerprint(topology.Consortium),
-        string.Join(',', topology.Nodes.Select(node => $"{node.Id}:{node.Role}:{node.Health}:{node.Condition}")),
+        string.Join(',', topology.Nodes.Select(node => $"{node.Id}:{node.Role}:{node.IsStopped}:{node.Condition}")),
         string.Join(',', topology.Links.Select(link => link.IsSlow ? "slow" : link.State)));
 }

@@ -1,4 +1,5 @@
 using Quorate.Node.Storage;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Server.Platform.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json.Serialization.Metadata;
 using Quorate.Core.StateMachine.GatewayRecords;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Server.Platform.Hosting;
 
@@ -69,7 +69,7 @@ internal sealed class SharedRecords<T>(RecordLimit limit)
     /// <param name="value">Null deletes it.</param>
     /// <param name="expected">As in <see cref="GatewayRecordPut"/>.</param>
     public GatewayRecordPut Put(string name, T? value, long expected = -1) => new(
-        Prefix + name, value is null ? [] : JsonSerializer.SerializeToUtf8Bytes(value, ContractJson.Options), expected);
+        Prefix + name, value is null ? [] : JsonSerializer.SerializeToUtf8Bytes(value, StoredJson.Options), expected);
 
     /// <summary>Writes a record within the <see cref="RecordBudget"/>, which may evict others.</summary>
     /// <returns>
@@ -151,36 +151,6 @@ internal sealed class SharedRecords<T>(RecordLimit limit)
     }
 
     private sealed record Parsed(Shared<T>? Value, string? Error);
-}
-
-/// <summary>
-/// Reads stored JSON. A record that lacks a required member fails here, and not later in the code that uses it.
-/// </summary>
-internal static class StoredJson
-{
-    public static readonly JsonSerializerOptions Options = new(ContractJson.Options)
-    {
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RequireMembers } },
-    };
-
-    private static void RequireMembers(JsonTypeInfo type)
-    {
-        var required = type.Properties
-            .Where(member => member is { AssociatedParameter.IsNullable: false, PropertyType.IsValueType: false, Get: not null })
-            .ToList();
-        if (required.Count > 0)
-        {
-            type.OnDeserialized += value => Require(required.Find(member => member.Get!(value) is null));
-        }
-
-        static void Require(JsonPropertyInfo? missing)
-        {
-            if (missing is not null)
-            {
-                throw new JsonException($"The member '{missing.Name}' is missing.");
-            }
-        }
-    }
 }
 
 /// <param name="Revision">0: the cluster does not have it.</param>

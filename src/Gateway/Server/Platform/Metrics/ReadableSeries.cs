@@ -125,7 +125,7 @@ internal static partial class ReadableSeries
     /// <summary>The number of problems of a kind includes the objects that a grant on a part of a system hides.</summary>
     private static bool CountsOtherTeams(this Rights rights, SeriesSelector series) =>
         series.Name == "quorate_problems" && series.Labels.TryGetValue("kind", out var kind)
-        && (kind == ProblemKinds.Custom || ProblemKinds.IsExternal(kind))
+        && (kind == ProblemKinds.Custom || ProblemKindInfo.Of(kind).IsAttached)
         && !rights.SeesLabel(SystemLabel, null) && rights.View.Grants.Any(grant => SystemRights.ObjectPrefixOf(grant) is not null);
 
     /// <summary>Matches every line that is not a comment.</summary>

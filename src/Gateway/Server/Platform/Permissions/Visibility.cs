@@ -23,7 +23,7 @@ internal static class Visibility
         "election" => rights.Reads(AccessAreas.Elections, entry.Subject),
         "key" => rights.Reads(AccessAreas.Keys, entry.Subject),
         "audit" => rights.Reads(AccessAreas.Audit, null),
-        "alert" => rights.SeesProblem(entry.Who!, entry.Subject),
+        "alert" => rights.Sees(AlertMessages.ProblemOf(entry).Target),
         "session" => rights.Reads(AccessAreas.Sessions, null),
         "conflict" or "brake" => rights.Reads(AccessAreas.Documents, null),
         _ => rights.Reads(AccessAreas.Cluster, null),
@@ -33,8 +33,9 @@ internal static class Visibility
     public static bool Sees(this Rights rights, HealthProblem problem) => rights.Sees(problem.Target)
         && (problem is not { Kind: ProblemKinds.Custom, Facet: null } || rights.Reads(AccessAreas.Cluster, null));
 
+    /// <param name="subject">As a silence or an override names it.</param>
     public static bool SeesProblem(this Rights rights, string kind, string? subject) =>
-        rights.Sees(ProblemTarget.Parse(kind, subject));
+        rights.Sees(ProblemTarget.OfSubject(kind, subject));
 
     /// <summary>What is our own cluster's is seen by whoever sees it on its own pages.</summary>
     public static bool Sees(this Rights rights, SystemRow row) => row switch
@@ -101,11 +102,11 @@ internal static class Visibility
     /// <summary>A custom rule can be about any queue, lock or system. A reader belongs to the topic that it reads.</summary>
     private static bool Sees(this Rights rights, ProblemTarget target) => ProblemKindInfo.Of(target.Kind!) switch
     {
-        { About: ProblemObject.Series } => rights.Reads(AreaOfSeries(target.Series?.Name ?? ""), null)
+        { About: ObjectKind.Series } => rights.Reads(AreaOfSeries(target.Series?.Name ?? ""), null)
             || (target.Series is { } series && rights.ReadsObjectOf(series)),
         var kind when !target.IsAttached => rights.Reads(kind.Area, target.Subject),
-        { About: ProblemObject.System } => rights.ReadsAllOf(target.System),
-        { About: ProblemObject.Reader } => rights.ReadsIn(target.System, target.Source ?? SystemRights.Whole),
+        { About: ObjectKind.System } => rights.ReadsAllOf(target.System),
+        { About: ObjectKind.Reader } => rights.ReadsIn(target.System, target.Source ?? SystemRights.Whole),
         _ => rights.ReadsIn(target.System, target.Name ?? SystemRights.Whole),
     };
 

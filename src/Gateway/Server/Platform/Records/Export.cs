@@ -31,9 +31,7 @@ internal static class Export
         Func<IReadOnlyList<TimeGap>?>? findGaps = null)
     {
         var format = QueryFilters.Word(context, "format", Formats) ?? Formats[0];
-        var columns = format == "csv"
-            ? ColumnsOf(type, context.RequestServices.GetService<IConsortium>() is not null)
-            : null;
+        var columns = format == "csv" ? ColumnsOf(type) : null;
         if (findGaps is not null && MissingRecords.AreAccepted(context))
         {
             findGaps = null;
@@ -83,11 +81,9 @@ internal static class Export
         }
     }
 
-    /// <summary>Outside Byzantine mode, the audit log keeps its released columns: a program may load them into a table.</summary>
-    private static string[] ColumnsOf(Type type, bool isByzantine) =>
+    private static string[] ColumnsOf(Type type) =>
     [
         .. Metadata.GetTypeInfo(type).Properties.Where(member => member.Get is not null).Select(member => member.Name)
-            .Where(name => isByzantine || type != typeof(AuditEntry) || name != "member")
 
             // An archived alert is always replicated, its problem has the peak, and its incident has the rest of the record.
             .Where(name => type != typeof(AlertView)

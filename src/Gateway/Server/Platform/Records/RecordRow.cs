@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Server.Platform.Records;
 
@@ -50,7 +51,7 @@ internal static class RecordKinds
 internal sealed record RecordRow(string Kind, string Region, long At, string Key, string Body)
 {
     public static RecordRow Of<T>(string kind, string region, DateTimeOffset at, string key, T body) =>
-        new(kind, region, at.ToUnixTimeMilliseconds(), key, JsonSerializer.Serialize(body, ContractJson.Options));
+        new(kind, region, at.ToUnixTimeMilliseconds(), key, JsonSerializer.Serialize(body, StoredJson.Lenient));
 
     /// <summary>A key that stands in the order of the number.</summary>
     public static string KeyOf(long number) => number.ToString("x16", CultureInfo.InvariantCulture);
@@ -64,9 +65,9 @@ internal sealed record RecordRow(string Kind, string Region, long At, string Key
         // The archive escapes text beyond ASCII, and a response would repeat a value's escapes.
         if (Body.Contains("\\u", StringComparison.Ordinal))
         {
-            return ApiJson.ElementOf(JsonElement.Parse(Body)).Deserialize<T>(ContractJson.Options)!;
+            return ApiJson.ElementOf(JsonElement.Parse(Body)).Deserialize<T>(StoredJson.Lenient)!;
         }
 
-        return JsonSerializer.Deserialize<T>(Body, ContractJson.Options)!;
+        return JsonSerializer.Deserialize<T>(Body, StoredJson.Lenient)!;
     }
 }

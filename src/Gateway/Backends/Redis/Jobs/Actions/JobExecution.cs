@@ -73,8 +73,8 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
     ];
 
     /// <summary>Whether writes can be lost or unacknowledged. Any other error reply means that the script has changed nothing.</summary>
-    private static bool IsInDoubt(SystemGap gap) => gap.Request == JobWriter.Failover || gap.Why == Budget.TimedOut
-        || gap.Why.StartsWith(Budget.Unreachable, StringComparison.Ordinal) || gap.Why.Contains("READONLY", StringComparison.Ordinal);
+    private static bool IsInDoubt(SystemGap gap) => gap.Request == JobWriter.Failover
+        || gap.Kind is FailureKinds.TimedOut or FailureKinds.Unreachable || gap.Why.Contains("READONLY", StringComparison.Ordinal);
 
     private async Task SuperviseAsync(Func<Task> work)
     {

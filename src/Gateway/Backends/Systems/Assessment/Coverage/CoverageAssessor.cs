@@ -149,7 +149,7 @@ internal static class CoverageAssessor
         public Outage(Reading reading)
         {
             var members = reading.Rows.OfType<SystemMember>();
-            _unreachable = [.. members.Where(row => row.State == SystemStates.Unreachable).Select(row => row.Name)];
+            _unreachable = [.. members.Where(row => row.IsSilent).Select(row => row.Name)];
 
             // A Patroni cluster is only data in its etcd.
             var leaders = reading.Rows.OfType<SystemLeader>().Where(row => row.Cause != SystemCauses.NoLeader);

@@ -56,7 +56,7 @@ internal sealed record ReaderEvidence
     {
         var evidence = new ReaderEvidence
         {
-            IsDown = reader.Condition == NodeConditions.Down,
+            IsDown = reader.IsDown,
             HasLost = reader.HasLost,
             IsInDoubt = memory.Parts.Any(part => IsDoubtful(part, reader, memory, now)),
         };

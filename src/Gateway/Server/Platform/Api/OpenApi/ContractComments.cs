@@ -36,10 +36,7 @@ internal sealed class ContractComments(string assembly)
         var last = name[(name.LastIndexOf('.') + 1)..];
         return kind switch
         {
-            'T' when last == nameof(ProblemKindConverter) =>
-                ProblemKindInfo.All.Select(each => each.Name).Where(ProblemKindConverter.IsInCause),
-            'T' when Contracts.GetType(name) is { IsAbstract: true, IsSealed: true } words => words.GetFields().Where(field => field.IsLiteral).Select(Text)
-                .Where(word => words != typeof(ProblemKinds) || !ProblemKindConverter.IsInCause(word)),
+            'T' when Contracts.GetType(name) is { IsAbstract: true, IsSealed: true } words => words.GetFields().Where(field => field.IsLiteral).Select(Text),
             'T' => [last],
             'F' when Contracts.GetType(name[..^(last.Length + 1)])?.GetField(last) is { IsLiteral: true } constant => [Text(constant)],
             _ => [JsonName(last)],

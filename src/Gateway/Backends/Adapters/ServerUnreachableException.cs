@@ -1,0 +1,5 @@
+namespace Quorate.Gateway.Backends.Adapters;
+
+/// <param name="cause">A sentence.</param>
+internal sealed class ServerUnreachableException(string cause, Exception? inner = null)
+    : IOException($"{Budget.Unreachable} {cause}", inner);
