@@ -85,9 +85,9 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         Assert.All(
             [pushed, await gateways.Admin.ListSystemsAsync()],
             page => Assert.Equal(0, page.Items.Single(each => each.Name == system.Name).Troubled.Values.Sum()));
-        var worst = JsonSerializer.Deserialize<Page<SystemLag>>(
-            await PushedAsync(Topics.SystemRows + SystemFacets.Lag), ContractJson.Options)!;
-        Assert.DoesNotContain(worst.Items, row => row.Id == group.Id);
+        var active = JsonSerializer.Deserialize<RowsPayload<SystemLag>>(
+            await PushedAsync($"{Topics.SystemRows}{SystemFacets.Lag}?dormant=false"), ContractJson.Options)!;
+        Assert.DoesNotContain(active.Items, row => row.Id == group.Id);
         await system.UntilAsync(async () => await gateways.Admin.GetOverviewAsync(system.Name) is
             { Severity: RowSeverities.Healthy, Lag: { Readers: 1, WorstSeconds: 0, Rows: [] } });
         await system.RowAsync<SystemQueue>("feed", row => row is { Backlog: 1, ActiveBacklog: 0, OldestUnreadAt: null });

@@ -103,18 +103,6 @@ internal sealed class Dormancy(HealthEvaluation evaluation)
             system.Rows[facet].Count(row => RowSeverities.IsTroubled(row.Severity) && Mark(row).IsDormant);
     }
 
-    /// <summary>Dormant rows are removed before the worst are chosen, so that they displace no others.</summary>
-    public IEnumerable<SystemRow> WorstOf(SystemPicture system, string facet)
-    {
-        if (_quiet.Count == 0)
-        {
-            return system.Worst[facet];
-        }
-
-        var active = system.Rows[facet].Where(row => !Mark(row).IsDormant);
-        return new SystemPicture(system.View, active.ToLookup(_ => facet)).Worst[facet];
-    }
-
     private static (string? Facet, string? Row) PlaceOf(HealthProblem problem) =>
         (problem.Target.Facet, problem.Target.Row);
 

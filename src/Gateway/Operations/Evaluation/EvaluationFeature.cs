@@ -1,4 +1,3 @@
-using Quorate.Gateway.Backends.Systems;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Live;
 
@@ -10,37 +9,13 @@ internal static class EvaluationFeature
     public static IServiceCollection AddEvaluation(this IServiceCollection services) =>
         services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddSingleton<RowHistory>().AddRoutes(EvaluationEndpoints.Map)
             .AddSingleton<Sparklines>()
+            .AddSingleton<LockHolders>()
+            .AddSingleton<ViewReader>()
+            .AddRoutes(ViewWatchEndpoints.Map)
             .AddRoutes(EvaluatedGroups.ApplyTo);
 
     /// <summary>Registers what each region has.</summary>
     public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) =>
-        services.AddSingleton<RegionEvaluator>().AddTopic<SystemsTopic>().AddTopicFamily<RowTopics>()
+        services.AddSingleton<RegionEvaluator>().AddTopic<SystemsTopic>().AddTopicFamily<ViewTopics>()
             .AddMonitoringService<TrendStore>();
-
-    private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed, Sparklines sparklines)
-        : ITopicFamily
-    {
-        public string Prefix => Topics.SystemRows;
-
-        public bool Accepts(string parameter) => SystemFacets.All.Contains(parameter);
-
-        public ITopic Open(string name, string parameter) =>
-            new RowTopic(name, parameter, systems, evaluator, feed.Find(Topics.Systems)!, sparklines);
-    }
-
-    private sealed record RowTopic(
-        string Name, string Facet, SystemSet Systems, RegionEvaluator Evaluator, ITopic Readings, Sparklines Sparklines)
-        : ITopic
-    {
-        public long Version => Readings.Version;
-
-        public TopicRead Snapshot()
-        {
-            Systems.All.Skip(1).ToList().ForEach(watch => _ = watch.LookAsync());
-            var rows = Evaluator.WorstExternalRows(Facet).Select(Sparklines.Add);
-            return new(Version, new Page<object>([.. rows], null), IsDelta: false);
-        }
-
-        public TopicRead? Since(long version) => version == Version ? null : Snapshot() with { IsDelta = true };
-    }
 }

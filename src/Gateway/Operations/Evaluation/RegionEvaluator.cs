@@ -70,14 +70,6 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         }
     }
 
-    /// <summary>The worst rows of each external system, for the live feed.</summary>
-    public IEnumerable<SystemRow> WorstExternalRows(string facet)
-    {
-        var verdicts = VerdictsOf(facet);
-        return systems.All.Skip(1).SelectMany(watch => Evaluate(
-            Dormancy.WithoutDormantGroups(Dormancy.WorstOf(watch.Picture, facet), watch.Picture), UnknownOf(watch, facet), verdicts, watch.Picture));
-    }
-
     /// <summary>Evaluates some lag rows of one attached system.</summary>
     public List<SystemLag> Of(IReadOnlyList<SystemLag> readers)
     {

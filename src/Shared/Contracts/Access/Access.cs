@@ -163,6 +163,9 @@ public static class AccessLevels
 /// <param name="Prefix">Limits the grant to names that begin with this string (case-sensitive). Empty: the entire area.</param>
 public sealed record AccessGrant(string Area, string Level, string Prefix = "")
 {
+    /// <summary>The prefix of the gateway's own collections and elections.</summary>
+    internal const string SystemPrefix = "_system/";
+
     /// <summary>Whether it allows as much in an area, at least for names with its prefix.</summary>
     public bool Covers(string area, string level) => (Level == level || Level == AccessLevels.Manage || (Level, level) is (AccessLevels.Write, AccessLevels.Read)) && Area switch
     {
@@ -200,7 +203,7 @@ public sealed record AccessGrant(string Area, string Level, string Prefix = "")
 
     /// <summary>Whether a thing tells of everything else or can hold it up, as the system's own collections and elections.</summary>
     public static bool IsEverything(string? area, string? name) =>
-        area == AccessAreas.Everything || (area is AccessAreas.Documents or AccessAreas.Elections && name?.StartsWith("_system/", StringComparison.Ordinal) == true);
+        area == AccessAreas.Everything || (area is AccessAreas.Documents or AccessAreas.Elections && name?.StartsWith(SystemPrefix, StringComparison.Ordinal) == true);
 }
 
 /// <param name="BuiltIn">Whether the role is predefined. Built-in roles cannot be changed.</param>

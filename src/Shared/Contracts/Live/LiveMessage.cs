@@ -112,7 +112,10 @@ public static class Topics
     /// <summary>A page of <see cref="SystemView"/>, whole in snapshot and delta.</summary>
     public const string Systems = "systems";
 
-    /// <summary><c>systems:</c> and one of <see cref="SystemFacets"/>: a page with the worst rows, up to 200, of each system beside the cluster, whole after each reading.</summary>
+    /// <summary>
+    /// <c>systems:</c>, one of <see cref="SystemFacets"/> and optionally the query of its REST route, such as
+    /// <c>systems:queues?system=cache</c>. The payload is <see cref="RowsPayload{TRow}"/>.
+    /// </summary>
     public const string SystemRows = "systems:";
 
     /// <summary>
@@ -178,8 +181,12 @@ public sealed record BusPayload(IReadOnlyList<BusEventView> Events);
 
 /// <param name="Items">Elections that changed (delta) or all, at most 1000 (snapshot).</param>
 /// <param name="Removed">Names of elections that are forgotten.</param>
-/// <param name="Total">Number of elections in the cluster.</param>
-public sealed record ElectionsPayload(IReadOnlyList<ElectionView> Items, IReadOnlyList<string> Removed, long Total);
+/// <param name="Total">The number of elections that the caller may read.</param>
+public sealed record ElectionsPayload(IReadOnlyList<ElectionView> Items, IReadOnlyList<string> Removed, long Total)
+{
+    /// <summary>The gateway's own elections. They are subtracted from the total of a caller who may not read them.</summary>
+    internal IReadOnlyList<string> SystemNames { get; init; } = [];
+}
 
 /// <param name="Stats">As they are now.</param>
 /// <param name="Samples">The last hour (snapshot) or what came since the message before (delta), oldest first.</param>

@@ -11,6 +11,8 @@ public static partial class Routes
     /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
     public static string SystemRows(string facet) => $"{Systems}:{facet}";
 
+    public static string WatchSystemRows(string facet) => $"{SystemRows(facet)}:watch";
+
     /// <param name="below">Further segments of the path.</param>
     public static string OfSystem(string name, params IEnumerable<string> below) => $"{Systems}/{string.Join('/', below.Prepend(name).Select(Segment))}";
 }

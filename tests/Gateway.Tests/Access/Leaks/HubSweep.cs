@@ -104,6 +104,12 @@ internal sealed class HubSweep(PlantedWorld world, string[] systems)
         string[] parameters = ["", "#", Red, NameOf(Red, "own"), NameOf(Blue, "own"), Blue, .. SystemFacets.All, .. PlantedWorld.Systems];
         var families = world.Gateway.Service<IEnumerable<ITopicFamily>>().ToList();
         Assert.All(families, family => Assert.Contains(parameters, family.Accepts));
-        return Topics.All.Union(families.SelectMany(family => parameters.Where(family.Accepts), (family, parameter) => family.Prefix + parameter));
+        var topics = Topics.All.Union(families.SelectMany(family => parameters.Where(family.Accepts), (family, parameter) => family.Prefix + parameter));
+
+        // An unfiltered view also has the lock holders of the other systems, which the administrator may read.
+        return systems is [Sealed] ? topics.Select(OfSealedSystem) : topics;
+
+        static string OfSealedSystem(string topic) =>
+            topic.StartsWith(Topics.SystemRows, StringComparison.Ordinal) ? $"{topic}?system={Sealed}" : topic;
     }
 }

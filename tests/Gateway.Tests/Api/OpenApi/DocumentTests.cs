@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
+using Quorate.Gateway.Tests.Compatibility.Names;
 
 namespace Quorate.Gateway.Tests.Api.OpenApi;
 
@@ -206,6 +207,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
     [InlineData(Routes.WatchEvents, "BusPayload")]
     [InlineData(Routes.WatchLocks, "LocksPayload")]
     [InlineData(Routes.WatchCluster, "Topology")]
+    [InlineData("/api/v1/systems:queues:watch", "RowsPayloadOfSystemQueue")]
     public void Document_TypesTheEventsOfAStream(string path, string payload)
     {
         var answer = _api.Operations.Single(operation => operation.Name == $"GET {path}").Json.GetProperty("responses").GetProperty("200");
@@ -214,6 +216,19 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
         Assert.Equal(
             [$"#/components/schemas/{payload}", "#/components/schemas/Missed"],
             schema.GetProperty("properties").GetProperty("payload").GetProperty("anyOf").EnumerateArray().Select(one => one.GetProperty("$ref").GetString()));
+    }
+
+    [Fact]
+    public void Document_HasASchemaForThePayloadOfEveryTopic()
+    {
+        var served = new LiveFeedNames(cluster.Service<IServiceProvider>()).PayloadTypes()
+            .Select(topic => $"{topic.Name.TrimEnd('*')} #/components/schemas/{IdOf(topic.Type)}");
+        var described = _api.Json.GetProperty("components").GetProperty("schemas").GetProperty("TopicPayloads").GetProperty("properties")
+            .EnumerateObject().Select(topic => $"{topic.Name} {topic.Value.GetProperty("$ref")}");
+
+        Assert.Equal(served.Order(StringComparer.Ordinal), described.Order(StringComparer.Ordinal));
+
+        static string IdOf(Type type) => type.IsGenericType ? $"{type.Name.Split('`')[0]}Of{type.GenericTypeArguments[0].Name}" : type.Name;
     }
 
     [Fact]

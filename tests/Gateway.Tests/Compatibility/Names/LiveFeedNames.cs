@@ -29,7 +29,10 @@ internal sealed class LiveFeedNames(IServiceProvider services)
         .. Members("missed payload", typeof(Missed), []),
     ];
 
-    public IEnumerable<string> Payloads()
+    public IEnumerable<string> Payloads() => PayloadTypes().SelectMany(payload => Members($"{payload.Name} payload", payload.Type, []));
+
+    /// <summary>The name of a topic with a parameter ends in an asterisk.</summary>
+    public List<(string Name, Type Type)> PayloadTypes()
     {
         var feed = services.GetRequiredService<ChangeFeed>();
         var names = Topics.All.Union(services.GetServices<ITopic>().Select(topic => topic.Name));
@@ -40,7 +43,7 @@ internal sealed class LiveFeedNames(IServiceProvider services)
             payloads.AddRange(family.Prefix == Topics.SystemRows ? SystemRows(family) : [(family.Prefix + "*", PayloadOf(family, parameter))]);
         }
 
-        return payloads.SelectMany(payload => Members($"{payload.Name} payload", payload.Type, []));
+        return payloads;
     }
 
     private static JsonSerializerOptions WithResolver(JsonSerializerOptions options) =>
@@ -54,12 +57,8 @@ internal sealed class LiveFeedNames(IServiceProvider services)
         return topic.Snapshot().Payload.GetType();
     }
 
-    /// <summary>These topics declare their rows as <see cref="object"/>.</summary>
     private static IEnumerable<(string Name, Type Type)> SystemRows(ITopicFamily family) =>
-        from row in typeof(SystemRow).Assembly.GetTypes()
-        where row.IsSubclassOf(typeof(SystemRow))
-        let facet = SystemFacets.Of(row)
-        select (family.Prefix + facet, PayloadOf(family, facet).GetGenericTypeDefinition().MakeGenericType(row));
+        SystemFacets.All.Select(facet => (family.Prefix + facet, PayloadOf(family, facet)));
 
     private IEnumerable<string> Names(MethodInfo method)
     {

@@ -32,6 +32,13 @@ public interface IFedTopic<in T> : ITopic
     void Add(T item);
 }
 
+/// <summary>A topic that is read in the background while it has subscribers. Its versions belong to the gateway.</summary>
+internal interface IPolledTopic : ITopic
+{
+    /// <summary>The topic is empty until this task ends. If a read has failed, the topic throws that error.</summary>
+    Task FirstRead { get; }
+}
+
 /// <summary>A topic that takes the place of the one with its name, which a lower module has registered.</summary>
 internal interface IReplacementTopic : ITopic;
 
@@ -52,6 +59,9 @@ public sealed record TopicRead(long Version, object Payload, bool IsDelta, long?
 
     /// <summary>The number of the gateway's last local event at the time of the read.</summary>
     internal long LastLocal { get; init; }
+
+    /// <summary>Called with the request of each subscriber that receives the payload, for the audit log.</summary>
+    internal Action<HttpContext>? Audit { get; init; }
 }
 
 /// <summary>Where a delta begins.</summary>

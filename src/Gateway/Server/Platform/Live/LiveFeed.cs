@@ -17,11 +17,14 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
     /// <param name="resumeFrom">Per topic the last version seen, and under <see cref="Topics.ClusterOf"/> its cluster.</param>
     /// <param name="rights">Of the subscriber, who gets the part of each topic that he may read.</param>
     /// <param name="format">Null: complete lists, in the JSON of the REST API.</param>
+    /// <param name="request">The subscriber's request, for the reads that are audited.</param>
+    /// <exception cref="BadHttpRequestException">The filters of a topic are invalid, or name something that does not exist.</exception>
     internal async IAsyncEnumerable<LiveMessage> FollowAsync(
         List<string> names,
         IDictionary<string, long> resumeFrom,
         Rights rights,
         FeedFormat? format = null,
+        HttpContext? request = null,
         [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var changed = new Pulse();
@@ -38,7 +41,9 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
                 });
             }
 
-            await all.CatchUpAsync(cursors.Select(cursor => cursor.Topic), resumeFrom.AsReadOnly(), cancel);
+            var topics = cursors.ConvertAll(cursor => cursor.Topic);
+            await all.CatchUpAsync(topics.Where(topic => topic is not IPolledTopic), resumeFrom.AsReadOnly(), cancel);
+            await Task.WhenAll(topics.OfType<IPolledTopic>().Select(topic => topic.FirstRead)).WaitAsync(cancel);
             while (true)
             {
                 cancel.ThrowIfCancellationRequested();
@@ -57,6 +62,11 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
                         var payload = JsonSerializer.SerializeToElement(
                             new Missed(missed, read.Reason), ApiJson.Options);
                         yield return new LiveMessage(cursor.Topic.Name, read.Version, LiveKinds.Missed, DateTimeOffset.UtcNow, payload);
+                    }
+
+                    if (request is not null)
+                    {
+                        read.Audit?.Invoke(request);
                     }
 
                     var kind = read.IsDelta ? LiveKinds.Delta : LiveKinds.Snapshot;

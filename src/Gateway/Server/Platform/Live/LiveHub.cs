@@ -45,7 +45,8 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
         if (names.Find(name => !all.Exists(name)) is { } unknown)
         {
             throw new HubException(
-                $"There is no topic '{unknown}'. Topics: {string.Join(", ", Topics.All)}, {Topics.KvWatch}<prefix>, {Topics.Bus}<pattern>.");
+                $"There is no topic '{unknown}'. Topics: {string.Join(", ", Topics.All)}, {Topics.KvWatch}<prefix>, {Topics.Bus}<pattern>, "
+                + $"{Topics.SystemRows}<{string.Join('|', SystemFacets.All)}>.");
         }
 
         names.RemoveAll(name => !LiveTopics.MayRead(rights, name));
@@ -55,8 +56,9 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
         }
 
         var format = new FeedFormat(ApiJson.Options, ReadLimits());
-        var messages = own.GetRequiredService<LiveFeed>().FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, format, cancel);
-        return FollowAsync(messages, caller, gateway.GetRequiredService<AccessDirectory>());
+        var messages = own.GetRequiredService<LiveFeed>()
+            .FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, format, Context.GetHttpContext(), cancel);
+        return FollowAsync(WithHubErrorsAsync(messages), caller, gateway.GetRequiredService<AccessDirectory>());
     }
 
     /// <summary>Streams the records of a topic in an attached system until the caller cancels. It commits nothing.</summary>
@@ -66,6 +68,28 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
         (own, rights) => own.GetRequiredService<IRecordTails>()
             .Tail(Names.Require("system", system), Names.Require("topic", topic), TailOptionsOf(options), rights, cancel),
         cancel);
+
+    /// <summary>SignalR sends only the message of a <see cref="HubException"/> to the caller.</summary>
+    private static async IAsyncEnumerable<LiveMessage> WithHubErrorsAsync(IAsyncEnumerable<LiveMessage> source)
+    {
+        await using var messages = source.GetAsyncEnumerator();
+        while (await MoveNextAsync())
+        {
+            yield return messages.Current;
+        }
+
+        async ValueTask<bool> MoveNextAsync()
+        {
+            try
+            {
+                return await messages.MoveNextAsync();
+            }
+            catch (BadHttpRequestException error)
+            {
+                throw new HubException(error.Message);
+            }
+        }
+    }
 
     private TailOptions TailOptionsOf(JsonElement? options) =>
         options is null or { ValueKind: JsonValueKind.Null } ? new() : Parse<TailOptions>(options);

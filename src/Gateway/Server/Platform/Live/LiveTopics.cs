@@ -37,11 +37,25 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         _ when name.StartsWith(Topics.Bus, StringComparison.Ordinal) => rights.PartsOf(AccessAreas.Events, AccessLevels.Read, name[Topics.Bus.Length..].Split('*', '#')[0]).Count > 0,
         _ when name.StartsWith(Topics.Overview, StringComparison.Ordinal) =>
             OverviewAreas.Append(AccessAreas.Cluster).Any(area => rights.PartsOf(area, AccessLevels.Read).Count > 0),
+        _ when name.StartsWith(Topics.SystemRows, StringComparison.Ordinal) =>
+            OwnAreasOf(name[Topics.SystemRows.Length..].Split('?')[0]).Append(AccessAreas.Systems)
+                .Any(area => rights.PartsOf(area, AccessLevels.Read).Count > 0),
         Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Events => rights.Reads(AccessAreas.Cluster, null),
         Topics.Proposals => rights.Reads(AccessAreas.Cluster, null) || rights.PartsOf(AccessAreas.Proposals, AccessLevels.Read).Count > 0,
         _ when name.StartsWith(Topics.OpenIncidents, StringComparison.Ordinal) => MayRead(rights, Topics.Incidents),
         Topics.Problems or Topics.Incidents => rights.Reads(AccessAreas.Cluster, null) || rights.HasSystemGrant(),
         _ => PartsOf(rights, name).Count > 0,
+    };
+
+    /// <summary>The areas of the cluster's own rows in a view. Any part of one of them admits a caller to the view.</summary>
+    /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
+    internal static string[] OwnAreasOf(string facet) => facet switch
+    {
+        SystemFacets.Leaders => [AccessAreas.Cluster, AccessAreas.Elections],
+        SystemFacets.Locks => [AccessAreas.Locks],
+        SystemFacets.Queues => [AccessAreas.Queues],
+        SystemFacets.Conflicts => [AccessAreas.Documents],
+        _ => [AccessAreas.Cluster],
     };
 
     /// <summary>
@@ -133,7 +147,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         Topics.Cache => AccessAreas.Cache,
         Topics.Blobs => AccessAreas.Blobs,
         Topics.Conflicts => AccessAreas.Documents,
-        _ when name.StartsWith(Topics.Systems, StringComparison.Ordinal) => AccessAreas.Systems,
+        Topics.Systems => AccessAreas.Systems,
         _ => null,
     };
 

@@ -78,18 +78,23 @@ internal static class Visibility
     }
 
     /// <summary>A prefix does not leave out the system's own.</summary>
-    private static ElectionsPayload Narrow(this Rights rights, ElectionsPayload all) => all with
+    private static ElectionsPayload Narrow(this Rights rights, ElectionsPayload all)
     {
-        Items = [.. all.Items.Where(election => rights.Reads(AccessAreas.Elections, election.Name))],
-        Removed = [.. all.Removed.Where(name => rights.Reads(AccessAreas.Elections, name))],
-    };
+        var prefixes = rights.PartsOf(AccessAreas.Elections, AccessLevels.Read);
+        var counted = all.SystemNames.Where(name => prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
+        return all with
+        {
+            Items = [.. all.Items.Where(election => rights.Reads(AccessAreas.Elections, election.Name))],
+            Removed = [.. all.Removed.Where(name => rights.Reads(AccessAreas.Elections, name))],
+            Total = all.Total - counted.Count(name => !rights.Reads(AccessAreas.Elections, name)),
+        };
+    }
 
     /// <summary>Of a message of the live feed. Topics of things with names are narrowed where they are read.</summary>
     public static object NarrowPayload(this Rights rights, object payload) => payload switch
     {
         ProblemsView problems => rights.Narrow(problems),
         Page<SystemView> systems => rights.Narrow(systems),
-        Page<object> rows => rows with { Items = [.. rows.Items.OfType<SystemRow>().Where(rights.Sees)] },
         BlobStatus blobs => rights.Narrow(blobs),
         CachePayload cache => cache with { Stats = rights.Narrow(cache.Stats) },
         EventsPayload events => new EventsPayload([.. events.Items.Where(rights.Sees)]),

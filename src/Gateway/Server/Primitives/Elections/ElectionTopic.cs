@@ -19,7 +19,10 @@ internal sealed class ElectionTopic(ClusterClient cluster) : KeyedTopic<Election
         ElectionViews.Of(item, ElectionViews.ListedTerms, state.Calendar, limits.Waiters);
 
     protected override object Payload(IReadOnlyList<ElectionView> items, IReadOnlyList<string> gone, long? total, ClusterState state) =>
-        new ElectionsPayload(items, gone, total ?? state.Elections.Count);
+        new ElectionsPayload(items, gone, total ?? state.Elections.Count)
+        {
+            SystemNames = [.. state.Elections.Range(AccessGrant.SystemPrefix).Select(election => election.Name)],
+        };
 
     /// <summary>What operators are told.</summary>
     public static Notice? Tell(StateEvent item) =>

@@ -47,7 +47,11 @@ internal sealed record TableQuery<TItem, TTable>(PageQuery Page, PrefixQuery Pre
     private readonly Func<TItem, long?>? _figure = TTable.Figures.GetValueOrDefault(Sort.TrimStart(Descending));
 
     /// <exception cref="InvalidArgumentException">A parameter is not as <see cref="Describe"/> says.</exception>
-    public static async ValueTask<TableQuery<TItem, TTable>?> BindAsync(HttpContext context, ParameterInfo parameter)
+    public static async ValueTask<TableQuery<TItem, TTable>?> BindAsync(HttpContext context, ParameterInfo parameter) =>
+        Of(context, TTable.HasPrefix ? (await PrefixQuery.BindAsync(context, parameter))! : PrefixQuery.All);
+
+    /// <exception cref="InvalidArgumentException">A parameter is not as <see cref="Describe"/> says.</exception>
+    public static TableQuery<TItem, TTable> Of(HttpContext context, PrefixQuery prefix)
     {
         var query = context.Request.Query;
         var (search, sort, offset) = (query[SearchField].ToString(), query[SortField].ToString(), query[PageQuery.OffsetField].ToString());
@@ -66,16 +70,22 @@ internal sealed record TableQuery<TItem, TTable>(PageQuery Page, PrefixQuery Pre
             throw new InvalidArgumentException(PageQuery.OffsetField, $"'{PageQuery.OffsetField}' must be a number from 0 to {int.MaxValue}, but is '{offset}'.");
         }
 
-        var prefix = TTable.HasPrefix ? (await PrefixQuery.BindAsync(context, parameter))! : PrefixQuery.All;
         return new TableQuery<TItem, TTable>(PageQuery.Read(context), prefix, search, sort, skipped);
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter) =>
     [
         .. PageQuery.Describe(parameter),
+        OrderDocs[0],
+        .. TTable.HasPrefix ? PrefixQuery.Describe(parameter) : [],
+        .. OrderDocs[1..],
+    ];
+
+    /// <summary>The parameters <c>offset</c>, <c>search</c> and <c>sort</c>.</summary>
+    public static ParameterDoc[] OrderDocs =>
+    [
         new ParameterDoc(PageQuery.OffsetField, ParameterLocation.Query,
             "Number of items to skip before the page.") { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = int.MaxValue },
-        .. TTable.HasPrefix ? PrefixQuery.Describe(parameter) : [],
         new ParameterDoc(SearchField, ParameterLocation.Query,
             "Returns only items whose name, or the name of a holder, waiter or participant, contains this string (case-insensitive)."),
         new ParameterDoc(SortField, ParameterLocation.Query,

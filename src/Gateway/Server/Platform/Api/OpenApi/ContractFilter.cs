@@ -56,7 +56,8 @@ internal sealed class ContractFilter(ContractComments comments) : ISchemaFilter,
             Collect(content.Schema, returned, document);
         }
 
-        foreach (var (id, schema) in document.Components!.Schemas!)
+        Collect(document.Components!.Schemas![TopicPayloadsFilter.SchemaId], returned, document);
+        foreach (var (id, schema) in document.Components.Schemas)
         {
             if (schema is OpenApiSchema { Properties: { } members } record && TypeOf(schema) is { } type)
             {

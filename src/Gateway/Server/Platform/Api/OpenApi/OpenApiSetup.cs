@@ -86,6 +86,7 @@ internal static class OpenApiSetup
         options.AddSchemaFilterInstance(contract);
         options.SchemaFilter<OperationFilter>();
         options.DocumentFilter<ProblemSchemaFilter>();
+        options.DocumentFilter<TopicPayloadsFilter>();
         options.AddDocumentFilterInstance(contract);
         options.DocumentFilter<SharedPartsFilter>();
         options.DocumentFilter<TagFilter>();
