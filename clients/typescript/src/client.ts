@@ -11,6 +11,7 @@ import { segment, withQuery } from "./paths.js";
 import { reporter } from "./reporting.js";
 import { acquiring, settleAll, settleBeforeRelease } from "./unawaited.js";
 import { textOf } from "./values.js";
+import { applyMessage, VIEW_FILTER, VIEWS, type LiveView, type ViewFilter, type ViewName, type ViewRow } from "./views.js";
 import { Workflows } from "./workflows.js";
 
 const KEYS_PER_PAGE = 1_000;
@@ -194,6 +195,19 @@ export class Quorate extends Workflows {
       const changes = payload.changes.filter(change => change.revision > (newer.get(change.key) ?? 0));
       if (!snapshot && changes.length === 0) continue;
       yield { items, total: items.length, changes, version, position: positionOf(message), snapshot };
+    }
+  }
+
+  /** All rows of one of the six views, at first and after each change. It reconnects by itself. */
+  async *watchView<Name extends ViewName>(name: Name, options: ViewFilter & LoopOptions = {}): AsyncGenerator<LiveView<Name>> {
+    checkOptions(options, [...VIEW_FILTER, ...LOOP]);
+    if (!VIEWS.includes(name)) throw new TypeError(`name must be one of ${VIEWS.join(", ")}, but is '${name}'.`);
+    const filter = VIEW_FILTER.map(key => [key, typeof options[key] === "boolean" ? String(options[key]) : options[key]]);
+    let rows: ViewRow<Name>[] = [];
+    for await (const message of this.stream(withQuery(`systems:${name}:watch`, Object.fromEntries(filter)), undefined, options)) {
+      const view = applyMessage<Name>(rows, message);
+      rows = [...view.rows]; // The caller may sort its copy.
+      yield view;
     }
   }
 

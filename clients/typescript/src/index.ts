@@ -7,4 +7,5 @@ export { LeaseLostError } from "./lease.js";
 export type {
   Grant, HeldLock, HeldLocks, LeaseOptions, LockGrant, LockOptions, LockSetOptions, Nesting,
 } from "./locks.js";
+export type { LiveView, ViewFilter, ViewName, ViewPayload, ViewRow } from "./views.js";
 export { PermanentFailureError, type StartRunOptions, type WorkOptions } from "./workflows.js";

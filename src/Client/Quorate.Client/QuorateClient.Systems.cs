@@ -13,6 +13,21 @@ public sealed partial class QuorateClient
             WithQuery(Routes.SystemRows(SystemFacets.Of(typeof(T))), ("system", system), ("id", id), ("search", search), ("sort", sort), ("offset", Text(offset)), ("limit", Text(limit)), ("cursor", cursor)),
             cancellation);
 
+    /// <summary>
+    /// Follows one of the six views over server-sent events. It yields all rows at first and after each change. Once it
+    /// has begun, it outlasts outages.
+    /// </summary>
+    /// <typeparam name="TRow">Selects the view, such as <see cref="SystemQueue"/>.</typeparam>
+    /// <exception cref="QuorateException">The filter is invalid, or its system or saved view does not exist.</exception>
+    public IAsyncEnumerable<LiveView<TRow>> WatchViewAsync<TRow>(ViewFilter? filter = null, CancellationToken cancellation = default)
+        where TRow : SystemRow
+    {
+        filter ??= new();
+        var client = filter.Region is null ? this : In(filter.Region);
+        var route = filter.AppendTo(Routes.WatchSystemRows(SystemFacets.Of(typeof(TRow))));
+        return LiveView<TRow>.FollowAsync(client.WatchAsync(route, cancellation), cancellation);
+    }
+
     /// <summary>Returns the overall health of one facet, including the regions and systems whose state is unknown.</summary>
     /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
     /// <param name="system">Null for all systems.</param>

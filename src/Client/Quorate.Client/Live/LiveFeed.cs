@@ -49,6 +49,20 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
         }
     }
 
+    /// <summary>
+    /// Follows one of the six views over the hub. It yields all rows at first and after each change, and reconnects as
+    /// <see cref="Subscribe"/> does. <see cref="Status"/> has the error of a filter that the gateway rejects.
+    /// </summary>
+    /// <typeparam name="TRow">Selects the view, such as <see cref="SystemQueue"/>.</typeparam>
+    public IAsyncEnumerable<LiveView<TRow>> SubscribeToView<TRow>(ViewFilter? filter = null, CancellationToken cancellation = default)
+        where TRow : SystemRow
+    {
+        filter ??= new();
+        var topic = filter.AppendTo(Topics.SystemRows + SystemFacets.Of(typeof(TRow)));
+        var messages = Subscribe([QuorateClient.WithQuery(topic, ("region", filter.Region))], cancellation: cancellation);
+        return LiveView<TRow>.FollowAsync(messages, cancellation);
+    }
+
     public void RetryNow()
     {
         lock (_gate)
