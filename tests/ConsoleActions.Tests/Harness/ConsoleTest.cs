@@ -140,6 +140,15 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
 
     protected void SeeRow(string id, string key) => See(id, key: key);
 
+    /// <summary>Waits until a table has exactly these rows, in any order, and each has an element that matches its selector.</summary>
+    protected void SeeOnlyRows(string id, Func<List<(string Key, string Selector)>> expected) =>
+        Tab.Until($"for {id} to be {string.Join(", ", expected())}", () =>
+        {
+            var rows = expected();
+            return All(id).Count() == rows.Count && rows.CountBy(row => row).All(same =>
+                All(id, same.Key.Key).Count(element => element.Closest("tr")?.QuerySelector(same.Key.Selector) is not null) >= same.Value);
+        });
+
     protected void SeeEnabled(string id) => Use(id, null, _ => { });
 
     protected void SeeDisabled(string id) =>
