@@ -105,6 +105,7 @@ public sealed partial class JavaScriptTests
         await File.WriteAllTextAsync(script, source);
 
         await AcquireAsync("first");
+        await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync(Routes.SystemRows(SystemFacets.Locks))).Text.Contains("first"));
         using var node = Process.Start(new ProcessStartInfo("node", [script])
         {
             RedirectStandardOutput = true,
@@ -112,9 +113,9 @@ public sealed partial class JavaScriptTests
         })!;
         try
         {
-            Assert.Equal("snapshot [ 'first' ] []", await ReadMessageAsync());
+            Assert.Equal("snapshot [ 'first' ] 1", await ReadMessageAsync());
             await AcquireAsync("second");
-            Assert.Equal("delta [ 'second' ] []", await ReadMessageAsync());
+            Assert.Equal("delta [ 'second' ] 2", await ReadMessageAsync());
         }
         finally
         {
@@ -135,6 +136,38 @@ public sealed partial class JavaScriptTests
                     return line;
                 }
             }
+        }
+    }
+
+    [NodeFact]
+    public async Task StatusPage_ShowsAllSixViews_AndTheirChanges()
+    {
+        var sample = Path.Combine(NameList.Repository, "samples", "StatusPage");
+        await Npm.RunAsync(sample, "install", "--no-package-lock", "--no-audit", "--no-fund", "--silent");
+        await Npm.RunAsync(sample, "run", "build");
+        await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
+        using var node = Process.Start(new ProcessStartInfo("node", [Path.Combine(sample, "bin/samples/StatusPage/status.js")])
+        {
+            RedirectStandardOutput = true,
+            Environment =
+            {
+                ["QUORATE_URL"] = cluster.Address.GetLeftPart(UriPartial.Authority),
+                ["QUORATE_TOKEN"] = cluster.Token,
+                ["PORT"] = "0",
+            },
+        })!;
+        try
+        {
+            using var page = new HttpClient { BaseAddress = new((await node.StandardOutput.ReadLineAsync().WaitAsync(Limit))!) };
+            await ShowsAsync(["<h1>Live", "members (3 of 3)", .. SystemFacets.All.Select(facet => $"<h2>{facet} (")]);
+            (await cluster.Api.PostAsync($"{Routes.Lock("report")}/acquire", """{"owner":"<me>","ttlMs":600000}""")).Ok();
+            await ShowsAsync(["locks (1 of 1)", "held by &#60;me&#62;, 0 waiting"]);
+
+            Task ShowsAsync(string[] texts) => Eventually.HoldsAsync(async () => texts.All((await page.GetStringAsync("/")).Contains));
+        }
+        finally
+        {
+            node.Kill();
         }
     }
 
