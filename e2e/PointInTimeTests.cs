@@ -51,7 +51,7 @@ public sealed class PointInTimeTests(Chromium browser)
         await Expect(tab.Row("past-row", "mails")).ToBeVisibleAsync();
         await Expect(tab.TestId("picture-taken")).ToBeVisibleAsync();
         await tab.Row("past-row", "mails").ClickAsync();
-        await Expect(tab.TestId("past-object").GetByTestId("row-state")).ToHaveAttributeAsync("data-state", SystemStates.Ok);
+        await Expect(tab.TestId("past-object").GetByTestId("row-state")).ToHaveAttributeAsync("data-severity", RowSeverities.Healthy);
         await Expect(tab.TestId("archive-chart")).ToHaveCountAsync(4);
         await Expect(tab.TestId("skeleton")).ToHaveCountAsync(0);
         await SavedViewTests.CheckAsync(tab, "past-queue");

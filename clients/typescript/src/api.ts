@@ -911,6 +911,832 @@ export interface ResolveConflictResponse {
   rev: string | null;
 }
 
+export interface RowDormancy {
+  /** The latest time at which there can have been any activity behind them. */
+  since: string;
+  /** The kinds of those problems. */
+  problems: Array<string>;
+  /** True if the object itself is not dormant, because it is in use or has another problem. Absent otherwise. */
+  isActive?: boolean;
+}
+
+export interface SystemConflict {
+  name: string;
+  /** The object's type, in its system's terminology. */
+  type: string;
+  state: "ok" | "catching_up" | "contended" | "slow" | "under_replicated" | "stopped" | "stalled" | "unreachable" | "leaderless" | "conflict" | "full" | "unknown" | "no_quorum" | "alerting" | "pending" | "down" | "not_reachable" | "partitioned" | "behind" | "disconnected" | "needs_snapshot" | "lost_records" | "rejects_writes" | "free" | "stuck" | "busy" | "growing" | "draining" | "paused" | "rate_limited" | "failing_jobs" | "dormant";
+  system: string;
+  /** An id that is unique within the row's list and region. */
+  id: string;
+  /** The object's region or, for an attached system, the region that monitors it. Absent if there is only one region. */
+  region?: string | null;
+  severity: "healthy" | "info" | "unknown" | "warning" | "critical";
+  /** The kinds of the object's health problems: firing ones first, most severe first. Absent if there are none. */
+  problems?: Array<string> | null;
+  /** The object's dormant problems, under the option `dormant`. Absent without any. */
+  dormant?: RowDormancy | null;
+  /** The last known state of a row whose state is `unknown` or `dormant`; otherwise absent. */
+  lastState?: string | null;
+  /** Why the object rejects writes, which makes the row critical; otherwise absent. */
+  rejectsWrites?: string | null;
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  caveats?: Array<string> | null;
+  claims: Array<string>;
+  /** The id of a document conflict; absent for attached systems. */
+  conflictId?: string | null;
+  /** When a document conflict was detected; absent for attached systems. */
+  detectedAt?: string | null;
+}
+
+export interface RowIdentity {
+  /** The row's `id`. */
+  id: string;
+  /** The row's `region`; null if there is only one region. */
+  region: string | null;
+}
+
+export interface RowsPayloadOfSystemConflict {
+  /** All rows in order (snapshot), or those that are new, changed or moved (delta). */
+  items: Array<SystemConflict>;
+  /** For each item of a delta, its index in the new list, in ascending order. Empty in a snapshot. */
+  positions: Array<number>;
+  /** The rows that have left the list. Empty in a snapshot. */
+  removed: Array<RowIdentity>;
+  /** The number of rows that match the filters and that the caller may read. */
+  total: number;
+  /** Whether the list omits matching rows because of `limit` or `offset`. */
+  isTruncated: boolean;
+  /** The regions and systems whose rows are absent or out of date. Complete in every message. */
+  missing: Array<MissingRegion>;
+}
+
+export interface SystemPosition {
+  partition: number;
+  position: number;
+  end: number;
+  /** The timestamp of the next record to read; null if unknown. */
+  nextAt: string | null;
+  /** The position that the reader itself recorded. Unlike it, `position` also advances when unread records are deleted. */
+  cursor: string | null;
+  /** The first offset of an open Kafka transaction that blocks a `read_committed` consumer at this position; otherwise absent. */
+  openTransactionAt?: number | null;
+  /** An upper bound of the records that were deleted before the reader read them; absent if there are none. */
+  lost?: number | null;
+  /** Why the position is uncertain; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  caveat?: string | null;
+  /** Whether only some unread records were counted, so that the true position is further behind. */
+  isCountCapped?: boolean;
+}
+
+export interface SystemConsumer {
+  name: string;
+  /** The number of entries that the consumer has received but not acknowledged. */
+  pending: number;
+  /** When the consumer last contacted the server; null if unknown. */
+  lastSeenAt: string | null;
+  /** When the consumer last received an entry; null if unknown. */
+  lastReadAt: string | null;
+}
+
+export interface SystemPendingEntry {
+  id: string;
+  consumer: string;
+  /** The time of the last delivery. */
+  deliveredAt: string;
+  /** The number of deliveries. */
+  deliveries: number;
+}
+
+export interface FollowerView {
+  id: string;
+  state: "in_sync" | "catching_up" | "needs_snapshot" | "disconnected";
+  /** The sequence number of the last change that is durable on the replica. */
+  sequence: number;
+  /** The number of changes that the replica has not applied. */
+  lagOperations: number;
+  /** The age of the oldest unapplied change; 0 if there is none. */
+  lagSeconds: number;
+  registeredAt: string;
+  /** When the replica last reported its position. */
+  reportedAt: string;
+  /** The replica's last request to this gateway; null if there was none since the gateway started. */
+  lastContact: string | null;
+  /** Whether the replica runs inside this gateway's process. */
+  embedded: boolean;
+  /** The error that is blocking an embedded replica, if any. */
+  error: string | null;
+  /** The number of blob chunks that the replica has yet to fetch, as last reported; null if never reported. */
+  missingChunks: number | null;
+  /** Whether `lagSeconds` is only a lower bound, because the oldest unapplied change is no longer retained. */
+  isAtLeast?: boolean;
+  /** The value for `If-Match` in a removal. It changes when the replica makes progress. */
+  revision?: number | null;
+}
+
+export interface DiskView {
+  /** Free disk space in bytes. */
+  freeBytes: number;
+  /** Bytes used by log segments, including preallocated ones. */
+  logBytes: number;
+  state: "ok" | "low" | "full";
+}
+
+export interface StopImpact {
+  /** The worst effect. The current effects are `writes_continue`, `election`, `failover`, `no_failover`, `needs_promotion`, `needs_leader`, `writes_stop`, `shard_down`, `offline`, `below_min_in_sync`, `no_controller`. */
+  effect: string;
+  /** The number of Kafka partitions with this effect; otherwise null. */
+  partitions: number | null;
+  /** Whether the election needs links between the other voters, which etcd does not report. */
+  needsUnmeasuredLinks?: boolean;
+  /** All Kafka partitions that then reject writes with acks=all; absent if none does. */
+  rejecting?: number | null;
+  /** Whether `rejecting` is a lower bound, because some settings are unknown. */
+  isAtLeast?: boolean;
+  /** The rejecting partitions that lose their only in-sync replica; absent if there are none. */
+  offline?: number | null;
+  /** The other rejecting partitions that are below min.insync.replicas; absent without any. */
+  belowMinInSync?: number | null;
+  /** The further partitions that need a new leader; absent without `rejecting`. */
+  elections?: number | null;
+}
+
+export interface SnapshotTransfer {
+  /** Null if the leader's release does not report it. */
+  receivedBytes: number | null;
+  /** Null if the leader's release does not report it. */
+  totalBytes: number | null;
+}
+
+export interface NodeView {
+  id: string;
+  address: string;
+  region: string;
+  role: "leader" | "follower" | "candidate" | "learner" | "offline";
+  voter: boolean;
+  /** The node's state. The current values are `healthy`, `behind`, `catching_up`, `partitioned`, `no_quorum`, `down`, `not_reachable`. */
+  condition: string;
+  term: number;
+  commitIndex: number;
+  appliedIndex: number;
+  lastIndex: number;
+  snapshotIndex: number;
+  /** Milliseconds since this node's last contact with the leader (0 on the leader itself) or, if it does not respond, with any peer; null if unknown. */
+  lastContactMs: number | null;
+  /** The entries of the leader's log that this node lacks, also while it is down; null if unknown. */
+  lagEntries: number | null;
+  /** Milliseconds since the node started; null while it is stopped. */
+  uptimeMs: number | null;
+  /** 99th percentile of the log's fsync over the last 10 seconds; null before the first. */
+  fsyncP99Ms: number | null;
+  /** The number of keys at the node's applied index; null if the gateway cannot inspect the node's state. */
+  keyCount: number | null;
+  /** The hybrid logical time of the last applied entry, as `unixMilliseconds.counter`; null if the gateway cannot inspect the node's state. */
+  hlc: string | null;
+  /** Milliseconds by which the node's hybrid logical time is ahead of the gateway's clock; 0 if it is not ahead, null if unknown. */
+  clockOffsetMs: number | null;
+  /** The node's disk usage; null while the node is unreachable. */
+  disk: DiskView | null;
+  /** Milliseconds by which the node's wall clock is ahead of the majority's (negative if behind); null if unknown. Correct the clock if the offset exceeds `1000`. */
+  wallClockAheadMs: number | null;
+  /** When the node's TLS certificate expires; null without TLS, and for a node inside the gateway's process. */
+  certificateEndsAt: string | null;
+  /** Whether the node's wall clock differs from the others by more than the allowed offset. */
+  isClockOff: boolean;
+  /** When the condition began; absent for a healthy node, and if it is unknown. */
+  conditionSince?: string | null;
+  /** Whether the node is a voter that keeps up with the leader, and so counts for the fault tolerance. */
+  canTakeOver: boolean;
+  /** The effect of stopping the node: `writes_continue`, `election`, `writes_stop`, or `needs_leader` if the outcome of the election is not proven. Absent if the node is down, or if it is unknown. */
+  ifStopped?: StopImpact | null;
+  /** The last entry of the leader's log that the node has; absent if it is unknown. */
+  matchIndex?: number | null;
+  /** The age of the oldest entry that the node lacks, in seconds; absent if it is unknown. */
+  lagSeconds?: number | null;
+  /** Whether `lagSeconds` is only a lower bound. */
+  isLagAtLeast?: boolean;
+  /** The snapshot that the node is receiving; otherwise absent. */
+  snapshot?: SnapshotTransfer | null;
+  /** Whether the node has not responded since this gateway started. Its term and indexes are then 0. */
+  isStatusUnknown?: boolean;
+  /** Whether the node is down because fault injection has stopped it. */
+  isStopped?: boolean;
+  /** Whether fault injection has isolated the node. Only the gateway that runs the node knows this. */
+  isIsolated?: boolean;
+  /** The organization that operates this member. Present only in Byzantine mode. */
+  organization?: string | null;
+  /** The member's voting weight. Present only in Byzantine mode. */
+  weight?: number | null;
+  /** The member's bonded credit. Present only with proof of stake. */
+  stake?: number | null;
+}
+
+export interface OverviewTrend {
+  /** The start of the first interval. */
+  from: string;
+  stepSeconds: number;
+  /** One value for each interval; null if the interval was not recorded or no source was known. */
+  values: Array<number | null>;
+  /** The indexes of the values that omit an unknown source. */
+  incomplete: Array<number>;
+}
+
+export interface RowTrend {
+  /** Negative while the value shrinks, and 0 while it is constant or only fluctuates. Null if the readings do not decide. */
+  growthPerSecond: number | null;
+  /** The estimated time until the value reaches 0; null unless it is shrinking. */
+  emptyInSeconds: number | null;
+  /** The rate of arrivals; null if it was not measured. For a Kafka topic it counts offsets, which include transaction markers and aborted records. */
+  inPerSecond: number | null;
+  /** The rate of consumption, for a topic or stream that of its slowest group; null if it was not measured. */
+  outPerSecond: number | null;
+  /** The highest reading in each of up to 30 intervals, over at most 15 minutes. */
+  history?: OverviewTrend | null;
+}
+
+export interface SystemLag {
+  name: string;
+  /** The object's type, in its system's terminology. */
+  type: string;
+  state: "ok" | "catching_up" | "contended" | "slow" | "under_replicated" | "stopped" | "stalled" | "unreachable" | "leaderless" | "conflict" | "full" | "unknown" | "no_quorum" | "alerting" | "pending" | "down" | "not_reachable" | "partitioned" | "behind" | "disconnected" | "needs_snapshot" | "lost_records" | "rejects_writes" | "free" | "stuck" | "busy" | "growing" | "draining" | "paused" | "rate_limited" | "failing_jobs" | "dormant";
+  system: string;
+  /** The object's region or, for an attached system, the region that monitors it. Absent if there is only one region. */
+  region?: string | null;
+  severity: "healthy" | "info" | "unknown" | "warning" | "critical";
+  /** The kinds of the object's health problems: firing ones first, most severe first. Absent if there are none. */
+  problems?: Array<string> | null;
+  /** The object's dormant problems, under the option `dormant`. Absent without any. */
+  dormant?: RowDormancy | null;
+  /** The last known state of a row whose state is `unknown` or `dormant`; otherwise absent. */
+  lastState?: string | null;
+  /** Why the object rejects writes, which makes the row critical; otherwise absent. */
+  rejectsWrites?: string | null;
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  caveats?: Array<string> | null;
+  /** The source that the group or replica reads from. */
+  reads: string;
+  unit: "records" | "bytes" | "blocks";
+  /** The number of consumers or, for a replica, whether it is connected; null if unknown. */
+  members: number | null;
+  parts: Array<SystemPosition>;
+  id: string;
+  behind: number;
+  /** The sum of `lost` over all partitions; absent if nothing was lost. */
+  lost?: number | null;
+  /** The age of the oldest unread record in seconds. */
+  behindSeconds: number;
+  /** Whether `behindSeconds` is only a lower bound, as when an unread record has no timestamp and predates this gateway's observations. A lower bound of 0 means that the age is unknown. */
+  isAtLeast: boolean;
+  /** Estimated seconds until the slowest partition has caught up; null if one is not catching up. */
+  caughtUpInSeconds: number | null;
+  /** The offsets that a Kafka group committed per second in the last minute; absent if it is unknown. */
+  readsPerSecond?: number | null;
+  /** When a Kafka group was last polled; otherwise absent. Many groups are polled in turns, so it can precede the last poll. */
+  readAt?: string | null;
+  /** When the group or replica last read from its source; absent if it is unknown. */
+  lastReadAt?: string | null;
+  /** The number of entries that were delivered but not acknowledged; absent if the system does not track them. */
+  pending?: number | null;
+  /** The number of registered consumers, including idle ones; absent if it is unknown. */
+  consumerCount?: number | null;
+  /** Up to 100 consumers, those with the most pending entries first; absent if they are unknown. */
+  consumers?: Array<SystemConsumer> | null;
+  /** The oldest pending entries; absent if they are unknown. */
+  pendingEntries?: Array<SystemPendingEntry> | null;
+  /** The details of a Quorate read replica; otherwise absent. */
+  follower?: FollowerView | null;
+  /** The details of a follower or learner of Quorate's Raft cluster; otherwise absent. */
+  node?: NodeView | null;
+  /** The trend of `behind`. Archived rows have none. */
+  trend?: RowTrend | null;
+}
+
+export interface RowsPayloadOfSystemLag {
+  /** All rows in order (snapshot), or those that are new, changed or moved (delta). */
+  items: Array<SystemLag>;
+  /** For each item of a delta, its index in the new list, in ascending order. Empty in a snapshot. */
+  positions: Array<number>;
+  /** The rows that have left the list. Empty in a snapshot. */
+  removed: Array<RowIdentity>;
+  /** The number of rows that match the filters and that the caller may read. */
+  total: number;
+  /** Whether the list omits matching rows because of `limit` or `offset`. */
+  isTruncated: boolean;
+  /** The regions and systems whose rows are absent or out of date. Complete in every message. */
+  missing: Array<MissingRegion>;
+}
+
+export interface SystemElection {
+  /** The first 10 waiting candidates, in order of succession. */
+  waiting: Array<string>;
+  /** The number of waiting candidates, including those that are not listed. */
+  waitingCount: number;
+  termEnd?: "resigned" | "expired" | "session_ended" | null;
+}
+
+export interface LeaderPeriod {
+  from: string;
+  state: "ok" | "leaderless" | "unknown";
+  /** Null without a known leader, and for a topic with several partitions. */
+  leader: string | null;
+  /** The partitions of a topic; absent for other rows. */
+  partitions?: number | null;
+  /** The partitions of a topic that had no leader; absent for other rows. */
+  leaderless?: number | null;
+}
+
+export interface LeaderChange {
+  /** For an attached system, the time of the poll that found the change. */
+  at: string;
+  /** The previous leader; null if it is unknown, or if there were several. */
+  former: string | null;
+  cause: "bootstrap" | "timeout" | "connection_lost" | "transfer" | "operator" | "unreachable" | null;
+  /** The number of a topic's partitions that changed; 1 for other rows. */
+  partitions: number;
+}
+
+export interface TopicLeadership {
+  partitions: number;
+  leaderless: number;
+  /** The number of brokers that lead a partition. */
+  leaders: number;
+  /** The number of in-sync replicas. */
+  inSync: number;
+}
+
+export interface SystemLeader {
+  name: string;
+  /** The object's type, in its system's terminology. */
+  type: string;
+  state: "ok" | "catching_up" | "contended" | "slow" | "under_replicated" | "stopped" | "stalled" | "unreachable" | "leaderless" | "conflict" | "full" | "unknown" | "no_quorum" | "alerting" | "pending" | "down" | "not_reachable" | "partitioned" | "behind" | "disconnected" | "needs_snapshot" | "lost_records" | "rejects_writes" | "free" | "stuck" | "busy" | "growing" | "draining" | "paused" | "rate_limited" | "failing_jobs" | "dormant";
+  system: string;
+  /** The object's region or, for an attached system, the region that monitors it. Absent if there is only one region. */
+  region?: string | null;
+  severity: "healthy" | "info" | "unknown" | "warning" | "critical";
+  /** The kinds of the object's health problems: firing ones first, most severe first. Absent if there are none. */
+  problems?: Array<string> | null;
+  /** The object's dormant problems, under the option `dormant`. Absent without any. */
+  dormant?: RowDormancy | null;
+  /** The last known state of a row whose state is `unknown` or `dormant`; otherwise absent. */
+  lastState?: string | null;
+  /** Why the object rejects writes, which makes the row critical; otherwise absent. */
+  rejectsWrites?: string | null;
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  caveats?: Array<string> | null;
+  leader: string | null;
+  /** The in-sync replicas, including the leader. */
+  inSync: Array<string>;
+  /** The expected number of replicas. */
+  copies: number;
+  /** Increases with each new leader. */
+  epoch: number | null;
+  /** An id that is unique within the row's list and region. */
+  id: string;
+  /** The details of an application's election; otherwise absent. It has no replicas, and `epoch` is its fencing token. */
+  election?: SystemElection | null;
+  /** The last 12 periods that this gateway knows, oldest first; absent without any. */
+  timeline?: Array<LeaderPeriod> | null;
+  /** Absent if this gateway knows of no change. */
+  lastChange?: LeaderChange | null;
+  /** Present in a row that stands for all partitions of a topic. */
+  topic?: TopicLeadership | null;
+}
+
+export interface RowsPayloadOfSystemLeader {
+  /** All rows in order (snapshot), or those that are new, changed or moved (delta). */
+  items: Array<SystemLeader>;
+  /** For each item of a delta, its index in the new list, in ascending order. Empty in a snapshot. */
+  positions: Array<number>;
+  /** The rows that have left the list. Empty in a snapshot. */
+  removed: Array<RowIdentity>;
+  /** The number of rows that match the filters and that the caller may read. */
+  total: number;
+  /** Whether the list omits matching rows because of `limit` or `offset`. */
+  isTruncated: boolean;
+  /** The regions and systems whose rows are absent or out of date. Complete in every message. */
+  missing: Array<MissingRegion>;
+}
+
+export interface LockHolder {
+  owner: string;
+  mode: "exclusive" | "shared" | "semaphore";
+  /** Log index of the entry that granted the lock; strictly increasing per lock. */
+  fencingToken: number;
+  acquiredAt: string;
+  /** When the lease expires; null if it is bound to a session instead of a TTL. */
+  expiresAt: string | null;
+  /** The number of times that the owner has acquired the lock without releasing it (reentrancy). */
+  count: number;
+  sessionId: string | null;
+  /** The semaphore permits held; null for a lock. */
+  permits: number | null;
+}
+
+export interface LockWaiter {
+  owner: string;
+  mode: "exclusive" | "shared" | "semaphore";
+  since: string;
+  /** When the request times out. */
+  waitUntil: string;
+  /** The position in the queue, starting at 1. */
+  position: number;
+  sessionId: string | null;
+  /** The semaphore permits requested; null for a lock. */
+  permits: number | null;
+}
+
+export interface LockTransitionView {
+  /** The log index of the transition. */
+  index: number;
+  at: string;
+  /** The acting or affected owner; null for a write rejected by fencing. */
+  owner: string | null;
+  what: "granted" | "waiting" | "renewed" | "released" | "expired" | "forced" | "refused" | "deadlock" | "stale_token" | "gave_up" | "withdrawn" | "session_ended";
+  mode: "exclusive" | "shared" | "semaphore";
+  /** The token concerned; null when there is none. */
+  fencingToken: number | null;
+}
+
+export interface LockHistoryView {
+  name: string;
+  /** The newest valid fencing token; null if the lock is not held. */
+  currentToken: number | null;
+  /** The newest token in the history; null when there is none. */
+  newestToken: number | null;
+  /** The most recent rejection of a stale fencing token; null if there was none. */
+  lastRefused: LockTransitionView | null;
+  /** The last 100 transitions, newest first. */
+  transitions: Array<LockTransitionView>;
+}
+
+export interface LockView {
+  /** The item's region, in a list across all regions; otherwise absent. */
+  region?: string | null;
+  name: string;
+  mode: "exclusive" | "shared" | "semaphore";
+  holders: Array<LockHolder>;
+  waiters: Array<LockWaiter>;
+  /** The highest token granted so far for this lock. */
+  fencingToken: number;
+  /** The semaphore's total permits; null for a lock. */
+  permits: number | null;
+  /** The semaphore's free permits; null for a lock. */
+  available: number | null;
+  /** The lock's recent history; null in lists and in the live feed. */
+  history: LockHistoryView | null;
+  /** The number of holders, including those that are not listed. Present only if the request sets `maxHolders`. */
+  holderCount?: number | null;
+  /** The number of waiters, including those that are not listed. Present only if the request sets `maxWaiters`. */
+  waiterCount?: number | null;
+}
+
+export interface RecentDeadlock {
+  at: string;
+  /** The `index` of the deadlock in the wait-for graph, which has the cycle. */
+  index: number;
+}
+
+export interface SystemLock {
+  name: string;
+  /** The object's type, in its system's terminology. */
+  type: string;
+  state: "ok" | "catching_up" | "contended" | "slow" | "under_replicated" | "stopped" | "stalled" | "unreachable" | "leaderless" | "conflict" | "full" | "unknown" | "no_quorum" | "alerting" | "pending" | "down" | "not_reachable" | "partitioned" | "behind" | "disconnected" | "needs_snapshot" | "lost_records" | "rejects_writes" | "free" | "stuck" | "busy" | "growing" | "draining" | "paused" | "rate_limited" | "failing_jobs" | "dormant";
+  system: string;
+  /** An id that is unique within the row's list and region. */
+  id: string;
+  /** The object's region or, for an attached system, the region that monitors it. Absent if there is only one region. */
+  region?: string | null;
+  severity: "healthy" | "info" | "unknown" | "warning" | "critical";
+  /** The kinds of the object's health problems: firing ones first, most severe first. Absent if there are none. */
+  problems?: Array<string> | null;
+  /** The object's dormant problems, under the option `dormant`. Absent without any. */
+  dormant?: RowDormancy | null;
+  /** The last known state of a row whose state is `unknown` or `dormant`; otherwise absent. */
+  lastState?: string | null;
+  /** Why the object rejects writes, which makes the row critical; otherwise absent. */
+  rejectsWrites?: string | null;
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  caveats?: Array<string> | null;
+  holders: Array<string>;
+  /** The number of waiters; null if this type of lock does not expose it. */
+  waiters: number | null;
+  /** When the lock expires; null if it does not. */
+  expiresAt: string | null;
+  /** The details of a Quorate lock; absent for attached systems. */
+  lock?: LockView | null;
+  /** The waiter that is next in line; absent if there is none, or if the system does not name it. */
+  firstWaiter?: string | null;
+  /** The last deadlock of a Quorate lock in the past 5 minutes; otherwise absent. The lock is then listed even if it is free. */
+  deadlock?: RecentDeadlock | null;
+}
+
+export interface RowsPayloadOfSystemLock {
+  /** All rows in order (snapshot), or those that are new, changed or moved (delta). */
+  items: Array<SystemLock>;
+  /** For each item of a delta, its index in the new list, in ascending order. Empty in a snapshot. */
+  positions: Array<number>;
+  /** The rows that have left the list. Empty in a snapshot. */
+  removed: Array<RowIdentity>;
+  /** The number of rows that match the filters and that the caller may read. */
+  total: number;
+  /** Whether the list omits matching rows because of `limit` or `offset`. */
+  isTruncated: boolean;
+  /** The regions and systems whose rows are absent or out of date. Complete in every message. */
+  missing: Array<MissingRegion>;
+}
+
+export interface ServerStatistics {
+  /** The setting `maxmemory` in bytes; null without a limit. */
+  maxMemoryBytes: number | null;
+  /** The setting `maxmemory-policy`. */
+  evictionPolicy: string | null;
+  /** The number of keys in all databases. */
+  keys: number | null;
+  /** The number of client connections. */
+  clients: number | null;
+  /** The seconds since the server started. */
+  uptimeSeconds: number | null;
+  /** The commands that the server processed. */
+  operationsPerSecond: number | null;
+  /** The share of key lookups that found their key, from 0 to 1; null if there were no lookups. */
+  hitRatio: number | null;
+  /** The keys that the server evicted because of `maxmemory`. */
+  evictionsPerSecond: number | null;
+  /** The number of connected replicas. */
+  replicas: number | null;
+  /** The bytes that a replica has not acknowledged. For a primary, this is the maximum over its replicas. */
+  replicationLagBytes: number | null;
+}
+
+export interface SystemMember {
+  name: string;
+  /** The object's type, in its system's terminology. */
+  type: string;
+  state: "ok" | "catching_up" | "contended" | "slow" | "under_replicated" | "stopped" | "stalled" | "unreachable" | "leaderless" | "conflict" | "full" | "unknown" | "no_quorum" | "alerting" | "pending" | "down" | "not_reachable" | "partitioned" | "behind" | "disconnected" | "needs_snapshot" | "lost_records" | "rejects_writes" | "free" | "stuck" | "busy" | "growing" | "draining" | "paused" | "rate_limited" | "failing_jobs" | "dormant";
+  system: string;
+  /** An id that is unique within the row's list and region. */
+  id: string;
+  /** The object's region or, for an attached system, the region that monitors it. Absent if there is only one region. */
+  region?: string | null;
+  severity: "healthy" | "info" | "unknown" | "warning" | "critical";
+  /** The kinds of the object's health problems: firing ones first, most severe first. Absent if there are none. */
+  problems?: Array<string> | null;
+  /** The object's dormant problems, under the option `dormant`. Absent without any. */
+  dormant?: RowDormancy | null;
+  /** The last known state of a row whose state is `unknown` or `dormant`; otherwise absent. */
+  lastState?: string | null;
+  /** Why the object rejects writes, which makes the row critical; otherwise absent. */
+  rejectsWrites?: string | null;
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  caveats?: Array<string> | null;
+  address: string;
+  /** The member's shard, or what it leads. */
+  group: string | null;
+  version: string | null;
+  /** The size of the member's data in bytes. */
+  bytes: number | null;
+  /** The keys that a Redis evicted in the last 15 minutes; absent if there are none. */
+  evictedKeys?: number | null;
+  /** The load of a Redis server that responds; otherwise absent. */
+  statistics?: ServerStatistics | null;
+  /** The effect of stopping the member; absent if it is unknown. */
+  ifStopped?: StopImpact | null;
+  /** How many more members of its attached system can fail; absent unless it is proven. */
+  faultTolerance?: number | null;
+  /** Why a Kafka broker that responds has no `faultTolerance`; otherwise absent. */
+  toleranceUnknownReason?: string | null;
+  /** The number of partitions that a Kafka broker leads; otherwise absent. */
+  ledPartitions?: number | null;
+  /** For a node of Quorate, the worse direction of its link with each peer: `up`, `slow`, `down` or `unmeasured`. For a Redis replica, its link with its primary. Absent for other rows. */
+  links?: Record<string, string> | null;
+  /** The details of a Quorate node; absent for attached systems. */
+  node?: NodeView | null;
+}
+
+export interface RowsPayloadOfSystemMember {
+  /** All rows in order (snapshot), or those that are new, changed or moved (delta). */
+  items: Array<SystemMember>;
+  /** For each item of a delta, its index in the new list, in ascending order. Empty in a snapshot. */
+  positions: Array<number>;
+  /** The rows that have left the list. Empty in a snapshot. */
+  removed: Array<RowIdentity>;
+  /** The number of rows that match the filters and that the caller may read. */
+  total: number;
+  /** Whether the list omits matching rows because of `limit` or `offset`. */
+  isTruncated: boolean;
+  /** The regions and systems whose rows are absent or out of date. Complete in every message. */
+  missing: Array<MissingRegion>;
+}
+
+export interface QueueCounts {
+  enqueued: number;
+  /** Deliveries, including redeliveries. */
+  delivered: number;
+  acked: number;
+  /** Deliveries of messages that had been delivered before. */
+  redelivered: number;
+  /** The number of times that a message became a dead letter. */
+  deadLettered: number;
+  purged: number;
+  /** Messages dropped to make space for newer ones. */
+  dropped: number;
+  /** Messages not enqueued because their deduplication id was known. */
+  duplicates: number;
+}
+
+export interface QueueRates {
+  enqueued: number;
+  delivered: number;
+  acked: number;
+}
+
+export interface QueueConsumerView {
+  /** The name that the consumer supplied. */
+  name: string;
+  /** Messages delivered to the consumer and not yet settled. */
+  inFlight: number;
+  /** The consumer's waiting dequeue requests. */
+  waiting: number;
+  delivered: number;
+  acked: number;
+  /** The time of the consumer's last dequeue request. */
+  lastSeen: string;
+  /** When the consumer last requested, awaited, settled or extended a message. Absent in rows of earlier versions. */
+  lastActiveAt?: string | null;
+}
+
+export interface QueueView {
+  /** The item's region, in a list across all regions; otherwise absent. */
+  region?: string | null;
+  name: string;
+  /** A queue's settings. In a request, an omitted setting stays, and null resets one. */
+  configuration: QueueConfiguration;
+  createdAt: string;
+  ready: number;
+  /** Ready messages by priority, from 0 to 9. */
+  readyByPriority: Array<number>;
+  delayed: number;
+  inFlight: number;
+  dead: number;
+  /** The size of the bodies and headers of ready and delayed messages. */
+  bytes: number;
+  /** The age in milliseconds of the oldest message that is next for delivery; null if none is ready. */
+  oldestAgeMs: number | null;
+  /** When the oldest message that is next for delivery was enqueued. */
+  oldestEnqueuedAt: string | null;
+  /** The number of consumers waiting for a message. */
+  waiting: number;
+  /** Cumulative counters since the queue was created. */
+  counters: QueueCounts;
+  /** Messages per second over the last few seconds, as measured by this gateway. */
+  rates: QueueRates;
+  /** At most 100 consumers, ordered by in-flight messages, highest first. */
+  consumers: Array<QueueConsumerView>;
+  /** Up to 60 per-second samples of the number of ready messages, oldest first. Omitted in deltas of the live feed. */
+  recentDepths: Array<number> | null;
+  /** The value for `If-Match` in a change or a deletion. It covers the configuration. */
+  revision?: number | null;
+  /** The trend of the ready messages, without its history. Only the live topic has it. */
+  trend?: RowTrend | null;
+  /** The value for `If-Match` in a deletion that must fail if a message has been enqueued since. */
+  contentRevision?: number | null;
+}
+
+export interface JobQueueView {
+  library: "bullmq" | "bull" | "sidekiq" | "celery" | "rq" | "hangfire";
+  /** The queue's name in its library. Routes and actions take the name of the row instead. */
+  queue: string;
+  /** The jobs that wait for a worker, including prioritized jobs and those in a paused queue. */
+  ready: number | null;
+  /** The jobs that are scheduled for a later time. */
+  delayed: number | null;
+  /** The jobs that are running. */
+  active: number | null;
+  /** The failed jobs that the library keeps and will not retry. */
+  failed: number | null;
+  /** Whether the queue is paused. */
+  isPaused: boolean | null;
+  /** The workers or worker processes that serve the queue. */
+  workers: number | null;
+  /** The failed jobs that Sidekiq will retry. */
+  retrying: number | null;
+  /** The jobs that wait for other jobs. */
+  blocked: number | null;
+  /** The jobs without a delay that Celery workers have received and not acknowledged. */
+  reserved: number | null;
+  /** The completed jobs that the library keeps. */
+  completed: number | null;
+  /** The delayed, repeating and retrying jobs that were due more than 30 seconds ago, and are not ready yet. They also count in their state, which for Celery is `reserved`. Absent if it is not known. */
+  overdue?: number | null;
+  /** When the job that has been overdue longest was due. Absent without overdue jobs. */
+  oldestOverdueAt?: string | null;
+  /** The jobs that may start within `rateLimitDurationMs`. Absent unless the queue has a global rate limit of BullMQ. Redis does not have the limit of a worker's option `limiter`. */
+  rateLimitMax?: number | null;
+  /** The period of the global rate limit in milliseconds. Absent without such a limit. */
+  rateLimitDurationMs?: number | null;
+  /** Until when a rate limit keeps waiting jobs from starting. Absent unless the queue is throttled now. */
+  throttledUntil?: string | null;
+  /** The jobs that may run concurrently on all workers. Absent unless the queue has a global concurrency of BullMQ. */
+  globalConcurrency?: number | null;
+  /** The states whose jobs can be listed. */
+  states: Array<string>;
+  /** The actions that the queue supports; empty if it is read-only. The connection string must also allow them. */
+  actions: Array<string>;
+  /** The library's version; absent if it is not recorded. */
+  version?: string | null;
+  /** Why the gateway does not change this queue, such as an unknown version; otherwise absent. */
+  readOnlyReason?: string | null;
+  /** When the newest of the failed jobs failed. Absent without failed jobs, and if it is not known. */
+  lastFailedAt?: string | null;
+}
+
+export interface RecentFailures {
+  /** The time of the newest failure that is retained. */
+  lastAt: string;
+  /** Whether nothing has failed for much longer than the usual time between failures. */
+  hasStopped: boolean;
+  /** When the latest wave of failures began. Use it as `failedSince` to select the jobs of that wave. Absent if all retained failures are old, or the start is not known. */
+  newSince?: string | null;
+  /** The failures since `newSince`, including those that are no longer retained. Absent without it. */
+  newCount?: number | null;
+  /** Whether `newCount` is only a lower bound, because failures were removed before they were read. */
+  isAtLeast?: boolean;
+}
+
+export interface SystemQueue {
+  name: string;
+  /** The object's type, in its system's terminology. */
+  type: string;
+  state: "ok" | "catching_up" | "contended" | "slow" | "under_replicated" | "stopped" | "stalled" | "unreachable" | "leaderless" | "conflict" | "full" | "unknown" | "no_quorum" | "alerting" | "pending" | "down" | "not_reachable" | "partitioned" | "behind" | "disconnected" | "needs_snapshot" | "lost_records" | "rejects_writes" | "free" | "stuck" | "busy" | "growing" | "draining" | "paused" | "rate_limited" | "failing_jobs" | "dormant";
+  system: string;
+  /** An id that is unique within the row's list and region. */
+  id: string;
+  /** The object's region or, for an attached system, the region that monitors it. Absent if there is only one region. */
+  region?: string | null;
+  severity: "healthy" | "info" | "unknown" | "warning" | "critical";
+  /** The kinds of the object's health problems: firing ones first, most severe first. Absent if there are none. */
+  problems?: Array<string> | null;
+  /** The object's dormant problems, under the option `dormant`. Absent without any. */
+  dormant?: RowDormancy | null;
+  /** The last known state of a row whose state is `unknown` or `dormant`; otherwise absent. */
+  lastState?: string | null;
+  /** Why the object rejects writes, which makes the row critical; otherwise absent. */
+  rejectsWrites?: string | null;
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  caveats?: Array<string> | null;
+  /** The messages that a new consumer could read now; null if unknown. Delayed messages and those in flight do not count. A topic or stream keeps the messages that its groups have consumed. */
+  depth: number | null;
+  /** The time of the oldest message; null if it is unknown or messages have no timestamps. */
+  oldestAt: string | null;
+  partitions: number | null;
+  /** The details of a Quorate queue; absent for attached systems. */
+  queue?: QueueView | null;
+  /** The details of a job library's queue; otherwise absent. */
+  jobs?: JobQueueView | null;
+  /** When the jobs or dead letters behind the queue's problem failed. Absent if that is unknown. */
+  failures?: RecentFailures | null;
+  /** When a Redis queue was last read; otherwise absent. Thousands of queues are read in turns, so it can precede the last poll. */
+  readAt?: string | null;
+  /** Whether `depth` and `backlog` are upper bounds, because they count offsets and not every offset has a message. */
+  isAtMost?: boolean;
+  /** The messages that at least one consumer group has not consumed. Absent if it is unknown, or if consuming removes messages. */
+  backlog?: number | null;
+  /** The largest lag of a group that is not dormant. Present only if a group is dormant, or `backlog` is unknown. */
+  activeBacklog?: number | null;
+  /** Whether `activeBacklog` is only a lower bound. */
+  isAtLeast?: boolean;
+  /** For a topic or stream, the time of the oldest message that one of its groups has not consumed, or of its oldest message if it has no group. Dormant groups do not count. Absent if there is none, or its time is unknown. */
+  oldestUnreadAt?: string | null;
+  /** The offsets appended to a Kafka topic per second in the last minute; absent if it is unknown. */
+  writesPerSecond?: number | null;
+  /** An upper bound of the messages that no replay has passed, in a Kafka topic that has been replayed or is named like a dead-letter topic. Absent for other topics, and if it is unknown. */
+  unreplayed?: number | null;
+  /** The trend of the ready messages or the backlog. Archived rows have none. */
+  trend?: RowTrend | null;
+  /** The messages that wait for a consumer; null if unknown. It is `depth`, except in a topic or stream, where it is the backlog of the active groups. The console shows it as ready, and the overview ranks by it. */
+  waiting: number | null;
+}
+
+export interface RowsPayloadOfSystemQueue {
+  /** All rows in order (snapshot), or those that are new, changed or moved (delta). */
+  items: Array<SystemQueue>;
+  /** For each item of a delta, its index in the new list, in ascending order. Empty in a snapshot. */
+  positions: Array<number>;
+  /** The rows that have left the list. Empty in a snapshot. */
+  removed: Array<RowIdentity>;
+  /** The number of rows that match the filters and that the caller may read. */
+  total: number;
+  /** Whether the list omits matching rows because of `limit` or `offset`. */
+  isTruncated: boolean;
+  /** The regions and systems whose rows are absent or out of date. Complete in every message. */
+  missing: Array<MissingRegion>;
+}
+
 export interface RunResponse {
   workflow: string;
   id: string;

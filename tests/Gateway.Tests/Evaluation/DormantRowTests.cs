@@ -76,7 +76,7 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?dormant=1d");
 
         var group = await system.RowAsync<SystemLag>(
-            "legacy", row => row is { IsDormant: true, State: SystemStates.Stopped });
+            "legacy", row => row is { State: SystemStates.Dormant, LastState: SystemStates.Stopped });
 
         Assert.Equal(RowSeverities.Healthy, group.Severity);
         Assert.Equal(1, system.Watch.View.Troubled[SystemFacets.Lag]);

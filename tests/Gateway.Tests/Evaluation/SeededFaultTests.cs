@@ -201,7 +201,7 @@ public sealed class SeededFaultTests
         Assert.Equal(
             own.Select(i => (Regions[i],
                 faults.LacksQuorum(i) ? SystemStates.Unknown : faults.HasDeadLetter[i] ? SystemStates.Alerting : SystemStates.Ok)).Order(),
-            queues.Select(row => (row.Region!, row.State)).Order());
+            queues.Select(row => (row.Region!, row.Severity == RowSeverities.Healthy ? SystemStates.Ok : row.State)).Order());
 
         CheckOverview(await client.GetOverviewAsync(system), faults, region, system);
 

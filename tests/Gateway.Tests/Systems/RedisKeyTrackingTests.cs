@@ -259,7 +259,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
         await system.RowsAsync<SystemLock>();
 
         await redis.SayAsync("ACL SETUSER quorate -scan", "DEL mail lock:a events", "SET reused text");
-        await system.RowsAsync<SystemQueue>(rows => rows is [{ Name: "mail", Depth: 0, State: SystemStates.Ok }]);
+        await system.RowsAsync<SystemQueue>(rows => rows is [{ Name: "mail", Depth: 0, Severity: RowSeverities.Healthy }]);
         await system.RowsAsync<SystemLock>(rows => rows is []);
         await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, "mial", new(Value: "x"));
         await system.ActAsync(SystemActions.Publish, "mail", new(Value: "x"));
