@@ -27,13 +27,13 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
 
         using var timeouts = gateways.UseProductionTimeouts();
         etcd.Members[0].Pause();
-        await system.RowsAsync<SystemMember>(rows => rows is [{ Name: "e1", State: SystemStates.Unreachable }, { State: SystemStates.Ok }, { State: SystemStates.Ok }]);
+        await system.RowsAsync<SystemMember>(rows => rows is [{ Name: "e1", State: SystemStates.NotReachable }, { State: SystemStates.Ok }, { State: SystemStates.Ok }]);
         etcd.Members[0].Kill();
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated, InSync: ["e2", "e3"] }]);
         await system.RowsAsync<SystemMember>(rows =>
             rows is [{ IfStopped: null }, { IfStopped.Effect: StopEffects.WritesStop, FaultTolerance: 0 }, _]);
         var lag = await system.RowAsync<SystemLag>(
-            "e1", row => row is { State: SystemStates.Unknown, IsAtLeast: true, Parts: [] });
+            "e1", row => row is { State: SystemStates.NotReachable, IsAtLeast: true, Parts: [] });
         Assert.Equal(StateWords.Of((await system.RowsAsync<SystemMember>())[0]), StateWords.Of(lag));
 
         using var connection = new EtcdConnection(ConnectionString.Parse($"etcd://{etcd.Hosts}"));

@@ -204,7 +204,8 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
 
         using var timeouts = gateways.UseProductionTimeouts();
         high.Kill();
-        await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok }, { State: SystemStates.Leaderless }]);
+        await system.RowsAsync<SystemLeader>(rows =>
+            rows is [{ State: SystemStates.Ok or SystemStates.RejectsWrites }, { State: SystemStates.Leaderless }]);
         await system.RowsAsync<SystemLock>(rows => rows is [.., { State: SystemStates.Unknown }, { State: SystemStates.Ok }]);
     }
 

@@ -128,8 +128,10 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
         high.Kill();
         await replica.SayAsync("CLUSTER FAILOVER TAKEOVER");
 
-        await system.RowsAsync<SystemLeader>(
-            rows => rows is [_, { State: SystemStates.UnderReplicated } shard] && shard.Leader == replica.Address);
+        // The shard also rejects writes until the remaining primaries have agreed on its new one.
+        await system.RowsAsync<SystemLeader>(rows =>
+            rows is [_, { State: SystemStates.UnderReplicated or SystemStates.RejectsWrites, InSync.Count: 1, Copies: 2 } shard]
+            && shard.Leader == replica.Address);
 
         static async Task<string> BusPortOfAsync(RedisServer server) =>
             (await server.SayAsync("CONFIG GET cluster-port")).Split('\n')[1];

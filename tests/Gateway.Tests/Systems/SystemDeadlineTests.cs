@@ -19,7 +19,8 @@ public sealed class SystemDeadlineTests : IDisposable
 
         var asked = budget.AskAsync("INFO", _ => _system.CallAsync(), timeout: TimeSpan.FromMilliseconds(100));
 
-        Assert.Equal(new("INFO", Budget.TimedOut), (await Assert.ThrowsAsync<SystemFailure>(() => asked.WaitAsync(Eventually.Deadline))).Gap);
+        var failure = await Assert.ThrowsAsync<SystemFailure>(() => asked.WaitAsync(Eventually.Deadline));
+        Assert.Equal(new("INFO", Budget.TimedOut) { Kind = FailureKinds.TimedOut }, failure.Gap);
     }
 
     [Fact]

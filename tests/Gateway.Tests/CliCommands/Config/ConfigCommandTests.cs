@@ -254,7 +254,7 @@ public sealed class ConfigCommandTests
             """;
 
         (await site.ConfigAsync("apply", Config + "  node_away object n1: { threshold: 1 }"))
-            .Failed(64, "line 11, overrides.node_away object n1.threshold");
+            .Failed(64, "line 10, overrides.node_away object n1.threshold");
         (await site.ConfigAsync("apply", Config)).Failed(0, "The override jobs_failed prefix cache/bull: matches no object");
         Assert.Equal(Config, (await site.Cluster.QuorateAsync("config export rules")).Output);
         (await site.ConfigAsync("diff", Config)).Failed(0, "matches no object");
