@@ -39,6 +39,28 @@ public sealed class QuotaTests
         Assert.InRange(State.Bytes, Quota - (2 * Large), Quota);
     }
 
+    [Theory]
+    [InlineData(11, 200)]
+    [InlineData(12, 118)]
+    public void Queues_CountTheirUpkeep_FromFormat12(int format, int admitted)
+    {
+        _replica.Apply(new FormatRaise(format));
+        _replica.Apply(new QuotaSet(Quota));
+        var empty = State.Bytes;
+
+        var results = Enumerable.Range(100, 200).Select(i => _replica.Apply(new QueueConfigure($"q{i}", QueueSettings.Default))).ToList();
+
+        Assert.Equal((admitted, 200 - admitted), (State.Queues.Count, results.OfType<CommandResult.QuotaExceeded>().Count()));
+        _replica.Apply(new QueueEnqueue("q100", [new NewMessage(new byte[1], 0, 0, null, [])]));
+        Assert.Equal(1, State.Queues.Length);
+        foreach (var name in State.Queues.Range("").Select(queue => queue.Name).ToList())
+        {
+            _replica.Apply(new QueueDelete(name));
+        }
+
+        Assert.Equal((empty, 0), (State.Bytes, State.Queues.Length));
+    }
+
     [Fact]
     public void Put_WithoutAQuota_IsNeverRefused()
     {

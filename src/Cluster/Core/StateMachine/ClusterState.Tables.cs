@@ -47,6 +47,7 @@ public sealed partial class ClusterState
         RegionRecovery = new RegionRecovery(Regions, Documents, Outbox, Coordinator, Nodes);
         SourceCopy = new SourceCopy(Sync, Documents, Blobs);
         Events = new EventTable(GatewayRecords);
+        Queues.CurrentRules = () => Formats.Rules;
         Grants = new GrantTable(Elections);
         Locks.NewestTermToken = name => Elections.Get(name)?.NewestToken ?? 0;
         Elections.NewestLockToken = name => Locks.Get(name)?.NewestToken ?? 0;

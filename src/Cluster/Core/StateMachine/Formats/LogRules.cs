@@ -120,5 +120,8 @@ public readonly record struct LogRules
     /// <summary>A command can carry a digest of its request, which identifies a retry with another command.</summary>
     public bool RecognizesRequests => _format >= 12;
 
+    /// <summary>A queue counts against the quota with the memory that it needs in a gateway.</summary>
+    public bool CountsQueueUpkeep => _format >= 12;
+
     public static LogRules Of(int format) => new(format);
 }

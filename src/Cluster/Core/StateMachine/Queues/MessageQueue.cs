@@ -131,6 +131,9 @@ public sealed partial class MessageQueue
     /// <summary>With which <see cref="Size"/> the table knows this queue; kept by the table.</summary>
     internal long Counted { get; set; }
 
+    /// <summary>The <see cref="Length"/> that the table's sum includes. The table sets it.</summary>
+    internal long CountedLength { get; set; }
+
     /// <summary>Messages of a state in order of delivery, or of their ids. The queue must not change meanwhile.</summary>
     /// <param name="after">The last one seen; null: from the first.</param>
     public IEnumerable<QueueMessage> Browse(MessageState state, BrowsePosition? after = null)

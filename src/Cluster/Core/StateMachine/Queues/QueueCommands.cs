@@ -68,7 +68,8 @@ public abstract record QueueBulkCommand(string Name, int? Max) : QueueCommand(Na
 /// <summary>Creates a queue, or changes how it behaves from now on.</summary>
 public sealed record QueueConfigure(string Name, QueueSettings Settings) : QueueCommand(Name)
 {
-    internal override long Growth(ClusterState state, in ApplyContext context) => state.Queues.Get(Name) is null ? StateSize.Of(Name) : 0;
+    internal override long Growth(ClusterState state, in ApplyContext context) =>
+        state.Queues.Get(Name) is null ? StateSize.Of(Name) + state.Queues.Upkeep : 0;
 
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Changes()
         .Require(Settings.MaxDeliveries > 0, "maxDeliveries").Range(Settings.VisibilityMs, 1, Footprint.DayMs, "visibilityMs")

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Queues;
 
@@ -16,6 +17,9 @@ public sealed class QueueTable : StateTable
 
     internal const string AreaName = "queues";
 
+    /// <summary>A queue's own trees and indexes, and its samples, rows and problems in a gateway.</summary>
+    private const int UpkeepBytes = 8 * 1024;
+
     private readonly CowTree<string, MessageQueue> _queues = new(StringComparer.Ordinal);
     private readonly ExpiryIndex<string> _due = new(StringComparer.Ordinal);
     private readonly MessageQueue.Sequence _sequence = new();
@@ -24,8 +28,17 @@ public sealed class QueueTable : StateTable
 
     public int Count => _queues.Count;
 
+    /// <summary>The sum of <see cref="MessageQueue.Length"/> over all queues.</summary>
+    public long Length { get; private set; }
+
     /// <summary>What all queues count for; see <see cref="StateSize"/>.</summary>
-    internal override long Size => _size;
+    internal override long Size => _size + (Count * Upkeep);
+
+    /// <summary>The rules of the cluster's present log format.</summary>
+    internal Func<LogRules> CurrentRules { get; set; } = () => LogRules.Of(1);
+
+    /// <summary>What each queue counts for, besides its name and its contents.</summary>
+    internal long Upkeep => CurrentRules().CountsQueueUpkeep ? UpkeepBytes : 0;
 
     internal override LeaseTime? NextDue => _due.NextDue;
 
@@ -127,7 +140,7 @@ public sealed class QueueTable : StateTable
         _ => null,
     };
 
-    internal override long? Measure(StateItem item) => Get(item.Name)?.Measure(item);
+    internal override long? Measure(StateItem item) => Get(item.Name)?.Measure(item) + (item.Kind == ItemKind.Whole ? Upkeep : 0);
 
     private QueueResult Configure(QueueConfigure configure, in ApplyContext context)
     {
@@ -151,6 +164,7 @@ public sealed class QueueTable : StateTable
         _due.Remove(queue.Scheduled, queue.Name);
         _queues.Remove(queue.Name);
         _size -= queue.Counted;
+        Length -= queue.CountedLength;
         return new QueueResult.Deleted(queue.Length + queue.InFlight + queue.Dead);
     }
 
@@ -184,6 +198,8 @@ public sealed class QueueTable : StateTable
     {
         _size += queue.Size - queue.Counted;
         queue.Counted = queue.Size;
+        Length += queue.Length - queue.CountedLength;
+        queue.CountedLength = queue.Length;
         var next = queue.NextDue;
         if (next != queue.Scheduled)
         {

@@ -32,7 +32,7 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         State("quorate_keys", state => state.Kv.Count, "Keys in the replicated state.");
         State("quorate_locks", state => state.Locks.Count, "Locks that have holders or waiters.");
         State("quorate_lock_waiters", state => state.Locks.Waiters, "Requests waiting for a lock.");
-        State("quorate_messages", state => state.Queues.Range("").Sum(queue => queue.Length), "Messages in all queues, excluding dead letters.");
+        State("quorate_messages", state => state.Queues.Length, "Messages in all queues, excluding dead letters.");
         State("quorate_sessions", state => state.Sessions.Count, "Open client sessions.");
         Node("quorate_node_up", node => node.IsSilent ? 0 : 1,
             "1 while the node responds.");

@@ -23,7 +23,7 @@ public sealed class MetricsSampler(ClusterClient cluster, ChangeFeed feed, TimeP
     {
         var latency = cluster.WriteLatency.Figures();
         var (keys, locks, waiters, messages, sessions) = cluster.Peek(state =>
-            (state.Kv.Count, state.Locks.Count, state.Locks.Waiters, state.Queues.Range("").Sum(queue => queue.Length), state.Sessions.Count));
+            (state.Kv.Count, state.Locks.Count, state.Locks.Waiters, state.Queues.Length, state.Sessions.Count));
         return new MetricsSample(
             time.GetUtcNow(),
             writes,
