@@ -32,7 +32,7 @@ public sealed class ConsumerPresenceTests(GuardedFixture gateways)
 
     private bool IsUnattended(DateTimeOffset now)
     {
-        var rules = new QueueRules(gateways.Plain.Cluster, gateways.Plain.Service<TrendSet>(), TimeProvider.System);
+        var rules = new QueueRules(gateways.Plain.Cluster, gateways.Plain.Service<TrendSet>());
         var facts = (QueueRules.Facts)rules.Read(now)! with { Now = now };
         return QueueRules.Unattended(facts).Any(found => found.Target.Subject == Queue);
     }

@@ -36,6 +36,25 @@ public sealed class QueueTracksTests
         Assert.Empty(_tracks.Samples("q", QueueTracks.Kept));
     }
 
+    [Fact]
+    public void Queue_ThatIsNotNamed_KeepsItsDepth_AndIsReportedUntilItsRatesAreZero()
+    {
+        Add(0, Look("q", 0), Look("still", 7));
+        Assert.Equal(["q"], _tracks.Add(DateTimeOffset.FromUnixTimeSeconds(1), default, [Look("q", 5)], gone: []).Except(["still"]));
+
+        List<string> changed;
+        var second = 2;
+        do
+        {
+            changed = _tracks.Add(DateTimeOffset.FromUnixTimeSeconds(second++), default, [], gone: []);
+        }
+        while (_tracks.Rates("q").Enqueued > 0);
+
+        Assert.Equal(["q"], changed);
+        Assert.Empty(_tracks.Add(DateTimeOffset.FromUnixTimeSeconds(second), default, [], gone: []));
+        Assert.Equal(Enumerable.Repeat(7L, second + 1), _tracks.Samples("still", QueueTracks.Kept).Select(each => each.ReadyByPriority[0]));
+    }
+
     private static QueueLook Look(string name, long enqueued) => new(name, default, [enqueued], 0, 0, 0, new QueueCounters { Enqueued = enqueued });
 
     private void Add(int second, params QueueLook[] looks) => _tracks.Add(DateTimeOffset.FromUnixTimeSeconds(second), default, looks);

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Backends.Own;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Backends.Systems;
@@ -8,6 +9,9 @@ namespace Quorate.Gateway.Backends.Systems;
 internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, TrendSet trends, TimeProvider time)
     : BackgroundService
 {
+    private readonly StateChanges _changes = new(cluster, ObjectTables.Queues.ChangedBy);
+    private List<(string Name, string? Source)> _readers = [];
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(2), time.OnSharedTicks());
@@ -19,10 +23,7 @@ internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, Tre
                 continue;
             }
 
-            // Writes wait while the state is read, so the readings are judged afterwards.
-            var queues = cluster.Peek(state => state.Queues.Range("").Select(ReadingOf).ToList());
-            var readers = own.Rows(SystemFacets.Lag).Cast<SystemLag>().Select(ReadingOf);
-            trends.Add(time.GetUtcNow(), [.. queues, .. readers]);
+            Sample();
         }
     }
 
@@ -44,5 +45,21 @@ internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, Tre
         var isStuck = reader.IsHalted;
         var reading = new TrendReading(reader.Behind, null, position) { Basis = isStuck ? ~position : 1, IsStuck = isStuck };
         return (reader.Name, reader.Reads, reading);
+    }
+
+    private void Sample()
+    {
+        if (trends.NeedsAll)
+        {
+            _changes.AddAll();
+        }
+
+        // Writes wait while the state is read, so the readings are judged afterwards.
+        var readers = own.Rows(SystemFacets.Lag).Cast<SystemLag>().Select(ReadingOf).ToList();
+        var queues = cluster.Peek(state => _changes.Take(state, ObjectTables.Queues, ReadingOf));
+        var earlier = _readers;
+        _readers = readers.ConvertAll(reader => (reader.Name, reader.Source));
+        var gone = queues.Gone?.Select(name => (name, (string?)null)).Concat(earlier.Except(_readers));
+        trends.Add(time.GetUtcNow(), [.. queues.Present, .. readers], gone);
     }
 }

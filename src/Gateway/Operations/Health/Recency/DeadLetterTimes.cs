@@ -50,6 +50,10 @@ internal sealed class DeadLetterTimes(int step = 20_000)
         return known.Times;
     }
 
+    /// <summary>Whether the times of a queue need another call of <see cref="Of"/>, even if the queue does not change.</summary>
+    public bool IsReading(string queue) =>
+        _queues.TryGetValue(queue, out var known) && (known.Running is not null || known.Complete?.Began != known.Seen);
+
     public void KeepOnly(IEnumerable<string> queues)
     {
         foreach (var gone in _queues.Keys.Except(queues).ToList())

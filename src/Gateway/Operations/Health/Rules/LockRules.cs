@@ -47,18 +47,23 @@ internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since,
 }
 
 /// <summary>The locks of the cluster.</summary>
-internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRuleArea
+internal sealed class LockRules(ClusterClient cluster) : IRuleArea
 {
     /// <summary>The usual wait for a lock without a history.</summary>
     private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(10);
 
-    private readonly StateScan<LockState, LockFacts> _scan =
-        new(cluster, time, (state, after) => state.Locks.Waiters == 0 ? [] : state.Locks.Range("", after), item => item.Name);
+    private readonly StateIndex<LockState, LockFacts> _awaited = new(cluster, ObjectTables.Locks, item => item.Name);
 
-    public AreaFacts? Read(DateTimeOffset now) =>
-        _scan.Read((item, state) => item.Waits.Count == 0 ? null : Of(item.Name, state)) is { } locks
-            ? new Facts(locks) { Find = name => cluster.Peek(state => Of(name, state)), ScannedAt = _scan.At }
-            : null;
+    public AreaFacts? Read(DateTimeOffset now)
+    {
+        if (cluster.IsReplaying)
+        {
+            return null;
+        }
+
+        var locks = _awaited.Read((item, state) => item.Waits.Count == 0 ? null : Of(item.Name, state));
+        return new Facts(locks.Values) { Find = name => cluster.Peek(state => Of(name, state)) };
+    }
 
     /// <summary>An alert lasts as long as the hold that caused it. A waiter that gives up does not free the lock.</summary>
     [Finds(ProblemKinds.LockAwaited)]

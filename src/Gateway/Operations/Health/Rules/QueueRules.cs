@@ -8,11 +8,17 @@ using static Quorate.Common.Problems.ProblemTarget;
 namespace Quorate.Gateway.Operations.Health.Rules;
 
 /// <param name="OldestAt">When the next message was enqueued; null if none is ready.</param>
-/// <param name="LastTakenAt">When a consumer was last active; now while one holds or awaits a message.</param>
+/// <param name="LastTakenAt">When a consumer was last active.</param>
 /// <param name="Fill">The part of the nearer limit at which the queue rejects messages; 0 if it never does.</param>
 internal sealed record QueueFacts(
     string Name, long Ready, long Dead, DateTimeOffset? OldestAt, DateTimeOffset? LastTakenAt, double Fill = 0)
 {
+    /// <summary>Whether a consumer holds or awaits a message.</summary>
+    public bool IsTaken { get; init; }
+
+    /// <summary>When it last had no ready message. One that was delayed or retried has not waited for longer.</summary>
+    public DateTimeOffset? EmptyAt { get; init; }
+
     public RowTrend? Trend { get; init; }
 
     /// <inheritdoc cref="TrendTrack.MayDrain"/>
@@ -23,44 +29,41 @@ internal sealed record QueueFacts(
 }
 
 /// <summary>The queues of the cluster.</summary>
-internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimeProvider time) : IRuleArea
+internal sealed class QueueRules : IRuleArea
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    private readonly StateScan<MessageQueue, QueueFacts> _scan =
-        new(cluster, time, (state, after) => state.Queues.Range("", after), queue => queue.Name);
-
+    private readonly ClusterClient _cluster;
+    private readonly TrendSet _trends;
+    private readonly StateIndex<MessageQueue, QueueFacts> _queues;
     private readonly DeadLetterTimes _deadLetters = new();
-
     private DateTimeOffset _evictedAt;
+    private DateTimeOffset _readAt;
 
-    /// <summary>When each queue last had no ready message. One that was delayed or retried has not waited for longer.</summary>
-    private Dictionary<string, DateTimeOffset?> _emptyAt = [];
+    public QueueRules(ClusterClient cluster, TrendSet trends)
+    {
+        _cluster = cluster;
+        _trends = trends;
+        _queues = new(cluster, ObjectTables.Queues, queue => queue.Name);
+        trends.QueueChanged += _queues.Changes.Add;
+    }
 
     public AreaFacts? Read(DateTimeOffset now)
     {
-        if (_scan.Read((queue, state) => Of(queue, now, state)) is not { } queues)
+        if (_cluster.IsReplaying)
         {
             return null;
         }
 
+        var queues = _queues.Read(Of);
+        _readAt = now;
         if (now - _evictedAt >= Minute)
         {
-            _deadLetters.KeepOnly(queues.Where(queue => queue.Dead > 0).Select(queue => queue.Name));
+            _deadLetters.KeepOnly(queues.Values.Where(queue => queue.Dead > 0).Select(queue => queue.Name));
             _evictedAt = now;
         }
 
-        _emptyAt = queues.ToDictionary(
-            queue => queue.Name, queue => queue.Ready == 0 ? now : _emptyAt.GetValueOrDefault(queue.Name));
-        return new Facts(queues.ConvertAll(queue => queue with
-        {
-            OldestAt = _emptyAt[queue.Name] > queue.OldestAt ? _emptyAt[queue.Name] : queue.OldestAt,
-            Trend = trends.Of(queue.Name, null),
-            MayDrain = trends.TrackOf(queue.Name, null).MayDrain,
-        }))
-        {
-            ScannedAt = _scan.At,
-        };
+        return new Facts(queues.Values) { Sorted = queues };
     }
 
     [Finds(ProblemKinds.QueueFull)]
@@ -105,9 +108,9 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
     private static ProblemEvidence ReadyOf(QueueFacts queue) => new() { Queue = new() { Ready = queue.Ready } };
 
     private static bool IsUnattended(QueueFacts queue, DateTimeOffset now) =>
-        queue.Ready > 0 && !ConsumerPresence.IsPresent(queue.LastTakenAt, now);
+        queue.Ready > 0 && !queue.IsTaken && !ConsumerPresence.IsPresent(queue.LastTakenAt, now);
 
-    private QueueFacts? Of(MessageQueue queue, DateTimeOffset now, ClusterState state)
+    private QueueFacts? Of(MessageQueue queue, ClusterState state)
     {
         if (queue.Length == 0 && queue.Dead == 0)
         {
@@ -115,24 +118,39 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
         }
 
         var last = queue.Consumers().Select(consumer => (LeaseTime?)queue.LastActiveAt(consumer)).Max();
-        var activeAt = ConsumerPresence.ActiveAt(queue.InFlight, queue.Waiting, Times.Of(last, state.Calendar), now);
+        var before = _queues.Last.Find(queue.Name);
+        var emptyAt = before?.Ready == 0 ? _readAt : before?.EmptyAt;
+        var oldestAt = Times.Of(queue.OldestEnqueuedAt);
+        var track = _trends.TrackOf(queue.Name, null);
+        var deadTimes = _deadLetters.Of(queue);
+        if (_deadLetters.IsReading(queue.Name))
+        {
+            _queues.Changes.Add(queue.Name);
+        }
 
         // A queue that drops its oldest messages is meant to be full.
         var fill = queue.Settings is { Overflow: QueueOverflow.Reject } limits
             ? Math.Max((double)queue.Length / limits.MaxLength ?? 0, (double)queue.Bytes / limits.MaxBytes ?? 0)
             : 0;
         return new(
-            queue.Name, queue.Ready, queue.Dead, Times.Of(queue.OldestEnqueuedAt), activeAt, fill)
+            queue.Name, queue.Ready, queue.Dead, emptyAt > oldestAt ? emptyAt : oldestAt, Times.Of(last, state.Calendar), fill)
         {
-            DeadTimes = _deadLetters.Of(queue),
+            IsTaken = queue.InFlight > 0 || queue.Waiting > 0,
+            EmptyAt = emptyAt,
+            Trend = track.Trend,
+            MayDrain = track.MayDrain,
+            DeadTimes = deadTimes,
         };
     }
 
     /// <param name="Queues">The queues with messages that are ready, delayed or dead.</param>
     public sealed record Facts(params IReadOnlyList<QueueFacts> Queues) : AreaFacts
     {
+        /// <summary>The same queues, for a search by name; null if they are in no order.</summary>
+        public SortedByName<QueueFacts>? Sorted { get; init; }
+
         public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
-            Queues.FirstOrDefault(each => each.Name == problem.Subject) is not { } queue ? null : AlertFigures.Of(
+            Find(problem.Subject) is not { } queue ? null : AlertFigures.Of(
                 Now,
                 AlertFigures.Value("ready", queue.Ready, "messages"),
                 AlertFigures.Value("dead", queue.Dead, "messages"),
@@ -140,7 +158,7 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
 
         public override AlertEnding? EndingOf(HealthProblem problem)
         {
-            var queue = Queues.FirstOrDefault(each => each.Name == problem.Subject);
+            var queue = Find(problem.Subject);
             if (queue is null)
             {
                 return new(AlertEndings.Cleared, "The queue was then empty or deleted.");
@@ -150,5 +168,8 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
             var dead = Many(queue.Dead, "dead letter");
             return new(AlertEndings.Cleared, $"The queue then had {ready} and {dead}.");
         }
+
+        private QueueFacts? Find(string? name) =>
+            Sorted is null ? Queues.FirstOrDefault(each => each.Name == name) : Sorted.Find(name ?? "");
     }
 }

@@ -9,10 +9,10 @@ namespace Quorate.Server.Platform.Metrics;
 /// </param>
 internal sealed record SavedTrack(string Name, string? Source, IReadOnlyList<long?> Changes)
 {
-    private const int Width = 5;
-
     /// <summary>Bounds what a gateway writes each minute for one system.</summary>
-    private const int MaxSaved = 5000;
+    public const int MaxSaved = 5000;
+
+    private const int Width = 5;
 
     [JsonIgnore]
     public int Count => Changes.Count / Width;

@@ -82,10 +82,15 @@ internal sealed record TrendTrack
     public bool IsAboutToEnd => Points is [.., var last]
         && Array.Exists(Points, point => last.At - point.At <= 120 && point.Value > 2 * last.Value);
 
+    /// <summary>Whether further equal readings only move the last point: the backlog is steady, and all points are alike.</summary>
+    public bool IsAtRest => !IsInterrupted && Judged.GrowthPerSecond == 0
+        && Points is [.., _, { FollowsGap: false } last] && Array.TrueForAll(Points, last.IsLike);
+
+    /// <summary>Null if the track has only restored points.</summary>
+    public TrendReading? Last { get; private init; }
+
     /// <summary>One cycle of batches, and the two commits that show a fall.</summary>
     private double MaxUndecided => Swings.MaxCycle + (2 * Last?.UsualPause ?? 0);
-
-    private TrendReading? Last { get; init; }
 
     private RowTrend Judged { get; init; } = RowTrend.Unknown;
 
@@ -129,6 +134,19 @@ internal sealed record TrendTrack
             Judged = trend,
             UndecidedSince = trend.GrowthPerSecond is null ? UndecidedSince ?? point.At : null,
         };
+    }
+
+    /// <summary>Extends a track that <see cref="IsAtRest"/>, as if its last reading had been repeated until then.</summary>
+    public TrendTrack RestingUntil(DateTimeOffset at)
+    {
+        if (SecondsOf(at) <= Points[^1].At)
+        {
+            return this;
+        }
+
+        List<TrendPoint> points = [.. Points];
+        Append(points, Points[^1] with { At = SecondsOf(at) });
+        return this with { Points = [.. points] };
     }
 
     /// <summary>Puts the points of an earlier run, or of another gateway, before the own ones.</summary>

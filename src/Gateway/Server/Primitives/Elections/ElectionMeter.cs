@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Elections;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Server.Primitives.Elections;
@@ -12,13 +13,14 @@ internal sealed class ElectionMeter(ClusterClient cluster, TimeProvider time) : 
     private const string Label = "election";
     private const int MaxTracked = 100;
 
-    private readonly ThrottledScan<List<ElectionState>> _scan = new(
-        () =>
-        [
-            .. ObjectMetric.Scan(cluster, (state, after) => state.Elections.Range("", after), item => item.Name)
-                .OrderByDescending(item => item.Past is [.., var last] ? last.To.UnixMs : 0),
-        ],
-        time);
+    private readonly ThrottledScan<List<ElectionState>> _scan = new(Ranking(cluster), time);
+
+    /// <summary>Ended elections must not use up the places of those that have a leader.</summary>
+    private readonly Derived<List<ElectionState>, List<ElectionState>> _tracked = new(all =>
+    [
+        .. all.Where(item => item.Leader is not null).Take(MaxTracked),
+        .. all.Where(item => item.Leader is null).Take(MaxTracked),
+    ]);
 
     /// <summary>The elections whose last term ended most recently are tracked, so that a new vacancy has a series.</summary>
     public IEnumerable<ObjectMetric> Metrics =>
@@ -38,17 +40,19 @@ internal sealed class ElectionMeter(ClusterClient cluster, TimeProvider time) : 
         Metrics.Single().Register(meter);
         meter.CreateObservableGauge(
             "quorate_elections_untracked",
-            () => Math.Max(0, All().Count() - Tracked().Count()),
+            () => Math.Max(0, All().Count() - Tracked().Count),
             description: "Elections that have no series in /metrics and no history. Alert rules still cover them.");
     }
 
-    /// <summary>Ended elections must not use up the places of those that have a leader.</summary>
-    private IEnumerable<ElectionState> Tracked()
+    private static Func<List<ElectionState>> Ranking(ClusterClient cluster)
     {
-        var all = All();
-        var led = all.Where(item => item.Leader is not null).Take(MaxTracked);
-        return led.Concat(all.Where(item => item.Leader is null).Take(MaxTracked));
+        var elections = new StateIndex<ElectionState, ElectionState>(cluster, ObjectTables.Elections, item => item.Name);
+        var ranked = new Derived<SortedByName<ElectionState>, List<ElectionState>>(
+            all => [.. all.Values.OrderByDescending(item => item.Past is [.., var last] ? last.To.UnixMs : 0)]);
+        return () => ranked.Of(elections.Read((item, _) => item));
     }
+
+    private List<ElectionState> Tracked() => _tracked.Of(_scan.Read());
 
     private static Measurement<double> Measure(ElectionState item) => new(item.Leader is null ? 0 : 1, new KeyValuePair<string, object?>(Label, item.Name));
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Server.Primitives.Locks;
@@ -13,13 +14,7 @@ internal sealed class LockMeter(ClusterClient cluster, PinnedObjects pinned, Tim
     private const string Label = "lock";
     private const double LongHoldSeconds = 5;
 
-    private readonly TopObjects _busiest = new(
-        () => from item in All(cluster)
-              where item.Waits.Count > 0 || HeldSeconds(item, time) >= LongHoldSeconds
-              orderby item.Waits.Count descending, HeldSeconds(item, time) descending
-              select item.Name,
-        maxEvictions: 1,
-        time);
+    private readonly TopObjects _busiest = new(Ranking(cluster, time), maxEvictions: 1, time);
 
     public IEnumerable<ObjectMetric> Metrics =>
     [
@@ -35,6 +30,19 @@ internal sealed class LockMeter(ClusterClient cluster, PinnedObjects pinned, Tim
         {
             metric.Register(meter);
         }
+    }
+
+    /// <summary>The order does not depend on the present time, so it lasts until a lock changes.</summary>
+    private static Func<IEnumerable<string>> Ranking(ClusterClient cluster, TimeProvider time)
+    {
+        var locks = new StateIndex<LockState, LockState>(cluster, ObjectTables.Locks, item => item.Name);
+        var top = new Derived<SortedByName<LockState>, List<LockState>>(all =>
+        [
+            .. all.Values.OrderByDescending(item => item.Waits.Count)
+                .ThenBy(item => item.Holds.Min(hold => (long?)hold.AcquiredAt.UnixMs) ?? long.MaxValue).Take(TopObjects.Count),
+        ]);
+        return () => top.Of(locks.Read((item, _) => item))
+            .Where(item => item.Waits.Count > 0 || HeldSeconds(item, time) >= LongHoldSeconds).Select(item => item.Name);
     }
 
     private static IEnumerable<LockState> All(ClusterClient cluster) =>

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Server.Primitives.Queues;
@@ -10,10 +11,7 @@ internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, Ti
     private const int FirstByName = 200;
     private const string Label = "queue";
 
-    private readonly TopObjects _largest = new(
-        () => All(cluster).Where(queue => queue.Messages > 0).OrderByDescending(queue => queue.Messages).Select(queue => queue.Name),
-        maxEvictions: TopObjects.Count,
-        time);
+    private readonly TopObjects _largest = new(Ranking(cluster), maxEvictions: TopObjects.Count, time);
 
     public IEnumerable<ObjectMetric> Metrics =>
     [
@@ -47,6 +45,20 @@ internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, Ti
             description: "Queues that have no series in /metrics and no history. Alert rules still cover them.");
     }
 
+    private static Func<IEnumerable<string>> Ranking(ClusterClient cluster)
+    {
+        var sizes = new StateIndex<MessageQueue, Size>(cluster, ObjectTables.Queues, size => size.Name);
+        var top = new Derived<SortedByName<Size>, List<string>>(
+            all => [.. all.Values.OrderByDescending(size => size.Messages).Take(TopObjects.Count).Select(size => size.Name)]);
+        return () => top.Of(sizes.Read((queue, _) => SizeOf(queue)));
+    }
+
+    private static Size? SizeOf(MessageQueue queue)
+    {
+        var messages = queue.Length + queue.InFlight + queue.Dead;
+        return messages == 0 ? null : new(queue.Name, messages);
+    }
+
     private static IEnumerable<Reading> All(ClusterClient cluster) =>
         ObjectMetric.Scan(cluster, (state, after) => state.Queues.Range("", after).Select(Reading.Of), queue => queue.Name);
 
@@ -72,10 +84,10 @@ internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, Ti
         ? cluster.Peek<Reading[]>(state => state.Queues.Get(name) is { } queue ? [Reading.Of(queue)] : [])
         : All(cluster);
 
+    private sealed record Size(string Name, long Messages);
+
     private sealed record Reading(string Name, long Ready, long Delayed, long InFlight, long Dead, long Waiting, long? OldestMs, QueueCounters Counters)
     {
-        public long Messages => Ready + Delayed + InFlight + Dead;
-
         public static Reading Of(MessageQueue queue) =>
             new(queue.Name, queue.Ready, queue.Delayed, queue.InFlight, queue.Dead, queue.Waiting, queue.OldestEnqueuedAt?.UnixMs, queue.Counters);
     }

@@ -4,12 +4,16 @@ using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Server.Primitives.Queues;
 
-/// <summary>Looks at every queue once a second: what rates, depths and the last five minutes come from.</summary>
+/// <summary>Samples the queues that have changed, once a second. Rates, depths and the last five minutes come from it.</summary>
 public sealed class QueueSampler(ClusterClient cluster, TimeProvider time) : BackgroundService
 {
     private const int Recent = 60;
 
     private readonly QueueTracks _tracks = new();
+    private readonly StateChanges _changes = new(cluster, ObjectTables.Queues.ChangedBy);
+
+    /// <summary>Gives the name of a queue whose rates can have changed. A handler must be quick.</summary>
+    internal event Action<string>? RatesChanged;
 
     /// <summary>A queue as it is now, with its rates. Called while the queue does not change.</summary>
     internal QueueView View(MessageQueue queue, bool recent) =>
@@ -25,8 +29,11 @@ public sealed class QueueSampler(ClusterClient cluster, TimeProvider time) : Bac
         await foreach (var _ in time.EachSecondAsync(stoppingToken).WhileCurrent(cluster, stoppingToken))
         {
             // The clock is read with the counters, however long the state had to be waited for.
-            var (now, upTo, looks) = cluster.Peek(state => (time.GetUtcNow(), state.Time, state.Queues.Range("").Select(QueueLook.At).ToList()));
-            _tracks.Add(now, upTo, looks);
+            var (now, upTo, changes) = cluster.Peek(state => (time.GetUtcNow(), state.Time, _changes.Take(state, ObjectTables.Queues, QueueLook.At)));
+            foreach (var name in _tracks.Add(now, upTo, changes.Present, changes.Gone))
+            {
+                RatesChanged?.Invoke(name);
+            }
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed record QueueLook(string Name, HlcTimestamp CreatedAt, long[] Rea
 
 /// <summary>The last minutes of all queues, tick by tick.</summary>
 /// <remarks>
-/// Only changes are kept, so a queue that stands still costs one look. Those that move share <see cref="MaxLooks"/>: when they are very many their histories
+/// Only changes are kept, so a queue that stands still costs one look and no work. Those that move share <see cref="MaxLooks"/>: when they are very many their histories
 /// get shorter, but never shorter than a rate needs.
 /// </remarks>
 internal sealed class QueueTracks
@@ -31,25 +31,38 @@ internal sealed class QueueTracks
 
     private readonly Lock _gate = new();
     private readonly DateTimeOffset[] _times = new DateTimeOffset[Kept + RateWindow];
-    private Dictionary<string, Track> _tracks = [];
+    private readonly Dictionary<string, Track> _tracks = [];
+
+    /// <summary>The tracks that are new, or have more than one look.</summary>
+    private readonly Dictionary<string, Track> _moving = [];
     private HlcTimestamp _upTo;
     private long _tick;
 
     /// <param name="upTo">The time of the state that was looked at.</param>
-    /// <param name="looks">Of all queues that there are.</param>
-    public void Add(DateTimeOffset now, HlcTimestamp upTo, IReadOnlyList<QueueLook> looks)
+    /// <param name="looks">Of the queues that have changed since the last tick, and possibly of others.</param>
+    /// <param name="gone">The queues that no longer exist; null if those are all that have no look.</param>
+    /// <returns>The queues whose rates can differ from those of the last tick.</returns>
+    public List<string> Add(
+        DateTimeOffset now, HlcTimestamp upTo, IReadOnlyList<QueueLook> looks, IEnumerable<string>? gone = null)
     {
         lock (_gate)
         {
             _times[++_tick % _times.Length] = now;
-            _tracks = looks.ToDictionary(look => look.Name, Follow, StringComparer.Ordinal);
-            _upTo = upTo;
-
-            var share = Math.Max(RateWindow + 1, MaxLooks / Math.Max(1, _tracks.Values.Count(track => track.Moves)));
-            foreach (var track in _tracks.Values)
+            foreach (var name in gone ?? [.. _tracks.Keys.Except(looks.Select(look => look.Name))])
             {
-                track.Forget(before: _tick - _times.Length, beyond: share);
+                _tracks.Remove(name);
+                _moving.Remove(name);
             }
+
+            foreach (var look in looks)
+            {
+                Follow(look);
+            }
+
+            _upTo = upTo;
+            List<string> changed = [.. _moving.Where(each => _tick - each.Value.Last <= RateWindow).Select(each => each.Key)];
+            Forget();
+            return changed;
         }
     }
 
@@ -81,7 +94,20 @@ internal sealed class QueueTracks
         }
     }
 
-    private Track Follow(QueueLook look)
+    private void Forget()
+    {
+        var share = Math.Max(RateWindow + 1, MaxLooks / Math.Max(1, _moving.Values.Count(track => track.Moves)));
+        foreach (var (name, track) in _moving)
+        {
+            track.Forget(before: _tick - _times.Length, beyond: share);
+            if (!track.Moves)
+            {
+                _moving.Remove(name);
+            }
+        }
+    }
+
+    private void Follow(QueueLook look)
     {
         // A queue that was deleted and made anew counts from zero.
         if (!_tracks.TryGetValue(look.Name, out var track) || track[_tick].CreatedAt != look.CreatedAt)
@@ -90,10 +116,15 @@ internal sealed class QueueTracks
             track = _upTo != default && look.CreatedAt > _upTo
                 ? new Track(_tick - 1, new QueueLook(look.Name, look.CreatedAt, new long[look.ReadyByPriority.Length], 0, 0, 0, default))
                 : new Track(_tick, look);
+            _tracks[look.Name] = track;
+            _moving[look.Name] = track;
         }
 
         track.Add(_tick, look);
-        return track;
+        if (track.Moves)
+        {
+            _moving[look.Name] = track;
+        }
     }
 
     private QueueRates RatesAt(Track track, long tick)
@@ -112,6 +143,8 @@ internal sealed class QueueTracks
         private readonly List<(long Tick, QueueLook Look)> _changes = [(begin, first)];
 
         public long First => _changes[0].Tick;
+
+        public long Last => _changes[^1].Tick;
 
         public bool Moves => _changes.Count > 1;
 

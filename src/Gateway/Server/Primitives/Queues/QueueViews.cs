@@ -24,7 +24,7 @@ internal static class QueueViews
             queue.InFlight,
             queue.Dead,
             queue.Bytes,
-            oldest is { } at ? Math.Max(0, (long)(now - at).TotalMilliseconds) : null,
+            oldest is { } at ? AgeMs(at, now) : null,
             oldest,
             queue.Waiting,
             new QueueCounts(
@@ -38,6 +38,8 @@ internal static class QueueViews
             ContentRevision = ContentRevision.Of(queue),
         };
     }
+
+    public static long AgeMs(DateTimeOffset enqueuedAt, DateTimeOffset now) => Math.Max(0, (long)(now - enqueuedAt).TotalMilliseconds);
 
     public static QueueConfiguration Of(QueueSettings settings) => new(
         settings.MaxDeliveries,
