@@ -1,5 +1,5 @@
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Server.Platform.Metrics;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Primitives.Elections;
 
 namespace Quorate.Gateway.Backends.Own;
@@ -8,22 +8,35 @@ namespace Quorate.Gateway.Backends.Own;
 /// Lists the elections of applications as leaders. The rows are no part of a system's reading, so the rules and metrics
 /// about partitions never see them.
 /// </summary>
-internal static class ElectionRows
+internal sealed class ElectionRows(ClusterClient cluster)
 {
     private const int MaxListedCandidates = 10;
 
     /// <summary>As long as the default of the rule <see cref="ProblemKinds.ElectionVacant"/>.</summary>
     private static readonly TimeSpan LossIsNotable = TimeSpan.FromHours(24);
 
-    public static IEnumerable<SystemRow> Read(ClusterClient cluster, DateTimeOffset now)
-    {
-        if (cluster.IsReplaying)
-        {
-            return [];
-        }
+    private readonly Lock _gate = new();
+    private readonly StateIndex<ElectionState, SystemRow> _rows = new(cluster, ObjectTables.Elections, row => row.Name);
 
-        var all = ObjectMetric.Scan(cluster, (state, after) => state.Elections.Range("", after), each => each.Name);
-        return all.Where(each => !ElectionViews.IsInternal(each)).Select(each => RowOf(each, now));
+    /// <summary>When the next loss of a leader stops being notable.</summary>
+    private DateTimeOffset _dueAt = DateTimeOffset.MaxValue;
+
+    /// <returns>In the order of the names. It is the same instance until a row changes.</returns>
+    public IReadOnlyList<SystemRow> Read(DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            if (now >= _dueAt)
+            {
+                _dueAt = DateTimeOffset.MaxValue;
+                foreach (var lost in _rows.Last.Values.Where(row => row.Severity == RowSeverities.Info))
+                {
+                    _rows.Changes.Add(lost.Name);
+                }
+            }
+
+            return _rows.Read((election, _) => ElectionViews.IsInternal(election) ? null : Follow(election, now)).Values;
+        }
     }
 
     private static SystemLeader RowOf(ElectionState election, DateTimeOffset now)
@@ -80,5 +93,17 @@ internal static class ElectionRows
 
         periods.RemoveRange(0, Math.Max(0, periods.Count - LeaderPeriod.MaxKept));
         return periods;
+    }
+
+    private SystemLeader Follow(ElectionState election, DateTimeOffset now)
+    {
+        var row = RowOf(election, now);
+        if (row.Severity == RowSeverities.Info)
+        {
+            var notableUntil = Times.Of(election.Past[^1].To) + LossIsNotable;
+            _dueAt = notableUntil < _dueAt ? notableUntil : _dueAt;
+        }
+
+        return row;
     }
 }

@@ -1,7 +1,6 @@
 using Quorate.Gateway.Backends.Adapters;
 using Quorate.Server.Cluster.Nodes;
 using Quorate.Server.Platform.Metrics;
-using Quorate.Server.Primitives.Locks;
 using Quorate.Server.Primitives.Queues;
 using Quorate.Server.Replication.ReadReplicas;
 using Quorate.Server.Replication.Regions;
@@ -23,10 +22,11 @@ internal sealed class OwnCluster(
     /// <summary>The row type of a link between regions.</summary>
     public const string Link = "region";
 
-    /// <summary>The number of objects read in one step. Writes are applied between steps.</summary>
-    private const int Step = 1000;
-
     private readonly ConsortiumRows _consortium = new();
+    private readonly LockRows _locks = new(cluster);
+    private readonly QueueRows _queues = new(cluster, queues, trends);
+    private readonly ElectionRows _elections = new(cluster);
+    private readonly ConflictRows _conflicts = new(cluster);
 
     /// <summary>Why the mirror may be out of date; null while it is current.</summary>
     public UnknownScope? Unknown => topology.Current switch
@@ -39,6 +39,7 @@ internal sealed class OwnCluster(
     public Task ReadAsync(Reading reading)
     {
         reading.Rows.AddRange(SystemFacets.All.SelectMany(Rows));
+        reading.Rows.AddRange(SystemFacets.All.Where(facet => facet != SystemFacets.Leaders).SelectMany(Objects));
         if (Unknown is { } unknown)
         {
             reading.Gaps.Add(new SystemGap("Reading the state", unknown.Detail));
@@ -47,7 +48,19 @@ internal sealed class OwnCluster(
         return Task.CompletedTask;
     }
 
-    /// <summary>Returns every row of a facet, before health problems are applied.</summary>
+    /// <summary>Returns the rows of a facet's locks, queues, elections or conflicts, before health problems are applied.</summary>
+    /// <returns>In the order of the names. A row remains the same instance until it changes, and so does the list.</returns>
+    public IReadOnlyList<SystemRow> Objects(string facet) => facet switch
+    {
+        _ when cluster.IsReplaying => [],
+        SystemFacets.Leaders => _elections.Read(time.GetUtcNow()),
+        SystemFacets.Locks => _locks.Read(time.GetUtcNow()),
+        SystemFacets.Queues => _queues.Read(),
+        SystemFacets.Conflicts => _conflicts.Read(),
+        _ => [],
+    };
+
+    /// <summary>Returns the rows of a facet's nodes, log or readers, before health problems are applied.</summary>
     public IEnumerable<SystemRow> Rows(string facet) => facet switch
     {
         SystemFacets.Members when topology.Current is { Consortium: { } view } now => ConsortiumRows.Members(now, view),
@@ -56,20 +69,13 @@ internal sealed class OwnCluster(
             WithTrends([.. _consortium.Lag(view, now.At), .. sync.Status().Followers.Select(RowOf)]),
         SystemFacets.Members => Members(topology.Current),
         SystemFacets.Leaders => [WithTimeline(topology.Current)],
-        not SystemFacets.Lag when cluster.IsReplaying => [],
-        SystemFacets.Locks => DeadlockRows.AddTo(
-            Scan((state, after) =>
-                state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
-            cluster,
-            time.GetUtcNow()),
-        SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
         SystemFacets.Lag => WithTrends(
         [
             .. NodeRows.LagOf(topology.Current),
             .. sync.Status().Followers.Select(RowOf),
             .. regions.Current.Links.Select(RowOf),
         ]),
-        _ => Conflicts(),
+        _ => [],
     };
 
     private static IEnumerable<SystemRow> Members(Topology now) => now.Nodes.Select(node => NodeRows.MemberOf(node, now));
@@ -87,16 +93,6 @@ internal sealed class OwnCluster(
 
     private static SystemLeader Leader(Topology now) => SystemLeader.Of(
         Log, "raft", now.Leader, now.HasQuorum ? [.. VoterGroups.Counting(now).Order(StringComparer.Ordinal)] : [], now.Voters, now.Term);
-
-    private static SystemLock RowOf(LockView view) => SystemLock.Of(
-        view.Name, "lock", [.. view.Holders.Select(each => each.Owner)], view.Waiters.Count, view.Holders.Min(each => each.ExpiresAt)) with { Lock = view };
-
-    private SystemQueue RowOf(QueueView view) =>
-        new(view.Name, "queue", SystemStates.Ok, view.Ready, view.OldestEnqueuedAt)
-        {
-            Queue = view,
-            Trend = trends.Of(view.Name, null),
-        };
 
     private IEnumerable<SystemRow> WithTrends(List<SystemRow> readers) =>
         readers.Cast<SystemLag>()
@@ -134,26 +130,5 @@ internal sealed class OwnCluster(
             BehindSeconds = age.Value,
             IsAtLeast = age.IsAtLeast,
         };
-    }
-
-    private IEnumerable<SystemRow> Conflicts() =>
-        from found in cluster.Peek(state => ConflictViews.Detected(state, areOpen: true))
-        let conflict = found.Conflict
-        let writers = conflict.Writers
-        select new SystemConflict($"{conflict.Collection}/{conflict.Key}", "document", SystemStates.Conflict, writers)
-        {
-            ConflictId = conflict.Id,
-            DetectedAt = found.At,
-        };
-
-    private List<SystemRow> Scan(Func<ClusterState, string?, IEnumerable<SystemRow>> range)
-    {
-        var rows = new List<SystemRow>();
-        while (cluster.Peek(state => range(state, rows.LastOrDefault()?.Name).Take(Step).ToList()) is [_, ..] more)
-        {
-            rows.AddRange(more);
-        }
-
-        return rows;
     }
 }

@@ -28,11 +28,13 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
 
     private readonly ILookup<string, Assessed<SystemLag, ReaderAssessment>>? _bySource;
 
-    /// <summary>The worst of each facet, the largest first among equals.</summary>
-    public ILookup<string, SystemRow> Worst { get; } = Rows
+    private readonly Lazy<ILookup<string, SystemRow>> _worst = new(() => Rows
         .SelectMany(facet =>
             WorstFirst(facet).GroupBy(row => SystemStates.Rank(row.State) > 1).SelectMany(rows => rows.Take(Followed)))
-        .ToLookup(row => SystemFacets.Of(row.GetType()));
+        .ToLookup(row => SystemFacets.Of(row.GetType())));
+
+    /// <summary>The worst of each facet, the largest first among equals.</summary>
+    public ILookup<string, SystemRow> Worst => _worst.Value;
 
     /// <inheritdoc cref="Reading.RawRows"/>
     public IReadOnlyList<SystemQueue> RawRows { get; init; } = [];
@@ -79,6 +81,14 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
     public SystemPicture After(Reading reading, SystemAssessment assessment)
     {
         var name = View.Name;
+        if (View.Kind == SystemView.Own)
+        {
+            // The cluster keeps its own rows. They are only counted here, so they need neither an order nor a limit.
+            var own = reading.Rows.Select(row => row.System == name ? row : row with { System = name })
+                .ToLookup(row => SystemFacets.Of(row.GetType()));
+            return new(ViewAfter(reading, own), own) { FirstReadAt = FirstReadAt ?? reading.At };
+        }
+
         var groups = assessment.Readers.Where(each => each.Reader.IsGroup).ToLookup(each => each.Reader.Reads);
         var readers = assessment.Readers.Select(each => Pair(RowProjection.RowOf(each, name), each)).ToList();
         var queues = assessment.Queues
@@ -120,7 +130,7 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
 
     private SystemView ViewAfter(Reading reading, ILookup<string, SystemRow> all)
     {
-        var limits = all.Where(facet => facet.Count() > MaxRows)
+        var limits = all.Where(facet => View.Kind != SystemView.Own && facet.Count() > MaxRows)
             .Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed."));
         var gaps = reading.Gaps.Union(limits).ToList();
         var view = View with

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Quorate.Gateway.Backends.Own;
 using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Operations.Evaluation;
@@ -58,7 +59,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
             .Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
         var stored = new Stored<object>(
             State.Facet,
-            [.. rows.Take(MaxRows).Select(WithoutTrend).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
+            [.. rows.Take(MaxRows).Select(row => WithoutTrend(QueueRows.WithAge(row, at))).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
             [.. State.Unknown.Concat(capped).DistinctBy(scope => (scope.System, scope.Region))],
             [.. State.Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(MaxProblems)],
             State.Systems,

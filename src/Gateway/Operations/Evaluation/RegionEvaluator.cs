@@ -39,7 +39,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     }
 
     /// <summary>The firing problems, without the limit per kind.</summary>
-    public IEnumerable<HealthProblem> Problems => health.Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem with { Region = Id });
+    public IEnumerable<HealthProblem> Problems => ProblemsWhere(_ => true);
 
     /// <summary>Null if there is only one region.</summary>
     public string? Id => regions.IsOn ? region.Id : null;
@@ -63,7 +63,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
                 || !pictures.SequenceEqual(cached.Pictures, ReferenceEqualityComparer.Instance))
             {
                 (cached.At, cached.Pictures) = (time.GetTimestamp(), pictures);
-                cached.State = Evaluate(facet);
+                cached.State = Evaluate(facet, cached);
             }
 
             return cached.State;
@@ -78,7 +78,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         return [.. Evaluate(readers, unknown, VerdictsOf(SystemFacets.Lag), watch?.Picture).Cast<SystemLag>()];
     }
 
-    private FacetState Evaluate(string facet)
+    private FacetState Evaluate(string facet, Cached cached)
     {
         // In this order: if a replay ends in between, its incomplete verdicts are not taken for current ones.
         var unknown = (own.Unknown ?? Unevaluated()) is { } scope ? scope with { Region = Id } : null;
@@ -88,12 +88,9 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         var isObserved =
             facet is SystemFacets.Members or SystemFacets.Leaders && (own.Unknown is not null || unknown is null);
         var rows = Evaluate(own.Rows(facet).Select(row => row with { System = SystemView.Own }), isObserved ? null : unknown, verdicts).ToList();
-        if (facet == SystemFacets.Leaders)
-        {
-            // Elections are replicated state, so they are only the last known ones without a quorum.
-            rows.AddRange(Evaluate(ElectionRows.Read(region.Cluster, time.GetUtcNow()), unknown, verdicts));
-        }
 
+        // Objects are replicated state, so they are only the last known ones without a quorum.
+        var objects = cached.Objects.Update(own.Objects(facet), verdicts, Id, isCurrent: unknown is null or { Reason: UnknownReasons.Partial });
         var scopes = new List<UnknownScope?> { unknown ?? FailedRule(facet) };
         if (isObserved && unknown?.Reason == UnknownReasons.Stale)
         {
@@ -110,9 +107,9 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
         return new FacetState(
             facet,
-            [.. rows.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
+            cached.Join(objects, [.. rows.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)]),
             [.. scopes.OfType<UnknownScope>()],
-            [.. Problems.Where(problem => (SystemCauses.IsOfServer(problem.Cause) ? SystemFacets.Members : problem.Facet) == facet)],
+            [.. ProblemsWhere(problem => (SystemCauses.IsOfServer(problem.Cause) ? SystemFacets.Members : problem.Facet) == facet)],
             [.. watches.Select(watch => Dormancy.ViewOf(watch.Picture) with { Region = Id })]);
     }
 
@@ -141,6 +138,11 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         ProblemKinds.RegionBehind => problem.Subject == link.Name && problem.Evidence.Replication?.From == link.Reads,
         _ => false,
     };
+
+    private IEnumerable<HealthProblem> ProblemsWhere(Func<HealthProblem, bool> selects) =>
+        from verdict in health.Verdicts
+        where verdict.Fires && selects(verdict.Problem)
+        select verdict.Problem.Region == Id ? verdict.Problem : verdict.Problem with { Region = Id };
 
     private bool HasQuorum(string id) => regions.Current.Regions.Any(each => each.Id == id && each.Quorum is { Leader: not null });
 
@@ -197,12 +199,34 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
     private sealed class Cached
     {
+        private IReadOnlyList<SystemRow> _objects = [];
+        private List<SystemRow> _others = [];
+        private IReadOnlyList<SystemRow> _joined = [];
+
         public Lock Gate { get; } = new();
+
+        public ProjectedRows Objects { get; } = new();
 
         public long At { get; set; }
 
         public List<SystemPicture> Pictures { get; set; } = [];
 
         public FacetState? State { get; set; }
+
+        /// <summary>The keys of the cluster's own objects share a prefix, so no other row sorts between them.</summary>
+        /// <returns>The same instance until a row changes.</returns>
+        public IReadOnlyList<SystemRow> Join(IReadOnlyList<SystemRow> objects, List<SystemRow> others)
+        {
+            if (!ReferenceEquals(objects, _objects) || !others.SequenceEqual(_others))
+            {
+                var first = objects is [var row, ..] ? FacetState.KeyOf(row) : "";
+                var before = others.TakeWhile(other => string.CompareOrdinal(FacetState.KeyOf(other), first) < 0).Count();
+                _joined = others.Count == 0 ? objects : [.. others.Take(before), .. objects, .. others.Skip(before)];
+                _objects = objects;
+                _others = others;
+            }
+
+            return _joined;
+        }
     }
 }

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Backends.Own;
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment.Queues;
 using Quorate.Server.Platform.Hosting;
@@ -5,14 +6,14 @@ using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Operations.Evaluation;
 
-/// <summary>Adds the history to the trends of a response. It is too large for the rows outside the page.</summary>
+/// <summary>Adds what only the rows of a response have: the history of a trend, and the age of a queue's oldest message.</summary>
 internal sealed class Sparklines(RegionSet regions, RegionServices services, TimeProvider time)
 {
-    public SystemRow Add(SystemRow row) => row switch
+    public SystemRow Add(SystemRow row) => QueueRows.WithAge(row, time.GetUtcNow()) switch
     {
         SystemQueue { Trend: { } trend } queue => queue with { Trend = Add(trend, row) },
         SystemLag { Trend: { } trend } lag => lag with { Trend = Add(trend, row) },
-        _ => row,
+        var other => other,
     };
 
     /// <summary>The rows of a remote region arrive with their history.</summary>

@@ -55,12 +55,13 @@ internal sealed partial class OverviewReading(
             {
                 WouldBeDormant = system.WouldBeDormant,
             }));
-        var rows = facets.ToDictionary(facet => facet.Facet, facet => facet.Rows.Where(row => rights.Sees(row)).ToLookup(row => (row.System, row.Region)));
+        var key = KeyOf(rights);
+        var rows = facets.ToDictionary(facet => facet.Facet, facet => RowTotals.Of(facet, rights, key));
         var firing = facets.ToDictionary(
             facet => facet.Facet, facet => facet.Problems.Where(each => rights.Sees(each)).ToLookup(each => each.Target.System));
         var isEmpty = !hasData && external.Count == 0 && facets.All(facet => facet.Unknown.Count == 0)
             && facets.All(facet => facet.Facet is not (SystemFacets.Locks or SystemFacets.Queues) || facet.Rows.Count == 0)
-            && !rows[SystemFacets.Leaders].Any(source => source.Any(row => row.IsElection));
+            && !rows[SystemFacets.Leaders].HasElections;
         return new OverviewSnapshot(
             at,
             isEmpty,
@@ -70,7 +71,7 @@ internal sealed partial class OverviewReading(
                    select source with
                    {
                        Facets = facets.ToDictionary(each => each.Facet, each => Total(
-                           each, source, rows[each.Facet][(source.System, source.Region)], firing[each.Facet][source.System], rights)),
+                           each, source, rows[each.Facet], firing[each.Facet][source.System], rights)),
                    },
             ],
             [.. problems.Select(problem => new CountedProblem(problem)).Where(problem => problem.IsVisibleTo(rights))])
@@ -81,17 +82,13 @@ internal sealed partial class OverviewReading(
         };
     }
 
-    private FacetTotals Total(FacetState facet, SourceSummary source, IEnumerable<SystemRow> rows, IEnumerable<HealthProblem> firing, Rights rights)
+    private FacetTotals Total(FacetState facet, SourceSummary source, RowTotals rows, IEnumerable<HealthProblem> firing, Rights rights)
     {
-        var unknown = UnknownOf(facet, source);
-        var elections = FacetSummarizer.SummarizeElections(rows, unknown);
+        var totals = rows.Of(source, UnknownOf(facet, source));
         if (!source.IsWhollyVisibleTo(rights, facet.Facet) && !source.IsPartlyVisibleTo(rights, facet.Facet))
         {
-            return FacetTotals.Hidden with { Elections = elections };
+            return FacetTotals.Hidden with { Elections = totals.Elections };
         }
-
-        var others = rows.Where(row => !row.IsElection);
-        var totals = FacetSummarizer.Summarize(facet.Facet, others, unknown) with { Elections = elections };
 
         // Some problems concern no single row, such as a full quota.
         var own = firing.Where(problem => source.System != SystemView.Own || problem.Region is null || problem.Region == source.Region)
