@@ -71,15 +71,11 @@ public sealed class RestartedGatewayTests
     }
 
     [Theory]
-    [InlineData(2, 20, 0)]
-    [InlineData(20, 2, 0)]
-    [InlineData(10, 10, 1)]
-    public void Lock_Fires_OnlyIfOneWaitWasSeenThroughTheDelay(int scanned, int applied, int problems)
+    [InlineData(2, 0)]
+    [InlineData(10, 1)]
+    public void Lock_Fires_OnlyIfOneWaitWasSeenThroughTheDelay(int applied, int problems)
     {
-        var locks = new LockRules.Facts(new LockFacts("turns", 1, Start, "a", UsualWait: TimeSpan.FromSeconds(2)))
-        {
-            ScannedAt = Start.AddSeconds(scanned),
-        };
+        var locks = new LockRules.Facts(new LockFacts("turns", 1, Start, "a", UsualWait: TimeSpan.FromSeconds(2)));
         var facts = new HealthFacts(Start.AddSeconds(20), locks) { MirrorAt = Start.AddSeconds(applied) };
 
         Assert.Equal(problems, new HealthJudge().Judge(facts).View.Items.Count);

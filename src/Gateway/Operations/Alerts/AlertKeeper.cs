@@ -121,7 +121,7 @@ internal sealed partial class AlertKeeper(
         var unalerted = verdicts.Values.Where(verdict => verdict.Fires && IsOfThisRegion(verdict))
             .ExceptBy(tracked.Where(alert => alert.Fires).Select(alert => KeyOf(alert.Current)), KeyOf)
             .Select(verdict => verdict with { Problem = ProblemOf(verdict) });
-        return new RegionAlerts(region.Id, ledger, silences, isCurrent, evaluation, tracked, [.. unalerted]);
+        return new RegionAlerts(region.Id, ledger, silences, isCurrent, evaluation, tracked, new DeferredList<Verdict>(() => unalerted));
     }
 
     /// <summary>

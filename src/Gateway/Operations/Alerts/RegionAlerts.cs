@@ -36,7 +36,11 @@ internal sealed record AlertCluster(ProblemGroup Group, IReadOnlyList<TrackedAle
     /// <summary>The verdict of its cause, if that has no alert.</summary>
     public Verdict? Unalerted { get; private init; }
 
-    public static List<AlertCluster> Of(IReadOnlyList<RegionAlerts> regions)
+    /// <summary>The problems are related only when the result is read: for a new alert, or for a notification.</summary>
+    public static IReadOnlyList<AlertCluster> Of(IReadOnlyList<RegionAlerts> regions) =>
+        new DeferredList<AlertCluster>(() => Relate(regions));
+
+    private static List<AlertCluster> Relate(IReadOnlyList<RegionAlerts> regions)
     {
         var firing = regions.SelectMany(region => region.Alerts).Where(alert => alert.Fires).ToList();
         var byProblem = firing.ToLookup(alert => alert.Current.Problem);

@@ -35,6 +35,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
 
     private readonly WaveReview _waves = new();
     private readonly HighestMeasures _highest = new();
+    private readonly DescribedProblems _problems = new();
     private Dictionary<(string Rule, string? Subject), HealthProblem> _undated = [];
     private Dictionary<string, HealthRule> _rules = [];
 
@@ -44,6 +45,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var answers = rules.ToDictionary(rule => rule.Name, rule => Ask(rule, facts));
         var open = facts.Open.ToLookup(alert => alert.Rule);
         _waves.BeginEvaluation();
+        _problems.BeginEvaluation();
         var all = rules
             .SelectMany(rule => VerdictsOf(rule, answers[rule.Name], open[rule.Name], facts)
                 .OrderByDescending(verdict => verdict.Problem.Value).ThenBy(verdict => verdict.Problem.Since))
@@ -78,7 +80,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var seenUntil = new[] { facts.Now, (found.ReadAt ?? area.ReadAt(problem)) + ReadingDelay }.Min();
         if (problem.Info.NeedsMirror)
         {
-            seenUntil = new[] { facts.Now, area.ScannedAt ?? facts.Now, facts.MirrorAt ?? facts.Now }.Min();
+            seenUntil = new[] { facts.Now, facts.MirrorAt ?? facts.Now }.Min();
         }
 
         var isUnconfirmed = rule.After > TimeSpan.Zero && seenUntil - problem.Since < rule.After;
@@ -138,20 +140,6 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var problem = alert.Problem with { Region = null, IncidentId = alert.IncidentId };
         var fires = alert.State == AlertStates.Firing;
         return new(rule.Name, problem, fires, IsDated: false) { IsUnknown = true, HasAlert = true };
-    }
-
-    private static HealthProblem ProblemOf(HealthRule rule, Finding found, DateTimeOffset since)
-    {
-        var isRaised = found.IsCritical && rule.Severity == ProblemSeverities.Warning;
-        var severity = isRaised ? ProblemSeverities.Critical : rule.Severity;
-        var problem = HealthProblems.Of(rule.Kind, severity, found.Target, since).With(found.Evidence) with
-        {
-            Value = found.Value,
-            Cause = found.Cause,
-            IsAtLeast = found.IsValueAtLeast,
-            Unreadable = found.Unreadable,
-        };
-        return problem with { Advice = CauseAdvice.For(rule.Kind, rule.Advice, problem.SpecificCause) };
     }
 
     /// <summary>A delay continues while its rule cannot tell whether the problem persists.</summary>
@@ -244,7 +232,12 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             var knownSince = reportedSince ?? earlier?.Since ?? coveredSince;
             var datedSince = WrongClock.UnlessAhead(found.Since, now);
             var since = datedSince ?? knownSince ?? found.SuspectedAt ?? now;
-            var problem = ProblemOf(rule, found, since) with { IncidentId = alert?.IncidentId };
+            var problem = _problems.Of(rule, found, since);
+            if (alert is not null)
+            {
+                problem = problem with { IncidentId = alert.IncidentId };
+            }
+
             var isFiring = alert?.State == AlertStates.Firing;
             if (isFiring && found is { IsLowerBound: true, Measure: null } && found.Value < alert!.Problem.Value)
             {

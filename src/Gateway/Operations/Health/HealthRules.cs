@@ -22,9 +22,6 @@ internal abstract record AreaFacts
     /// <summary>The overrides of the evaluated rule. <see cref="RuleAnswer.Of"/> sets them.</summary>
     public IReadOnlyList<AlertOverrideView> Overrides { get; init; } = [];
 
-    /// <summary>When the mirror was read, if the facts can come from an earlier round.</summary>
-    public DateTimeOffset? ScannedAt { get; init; }
-
     /// <summary>Whether these facts cannot show that a problem has ended.</summary>
     public virtual bool IsUnknown(HealthProblem problem) => false;
 

@@ -61,7 +61,11 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         Record(stored.Values.Where(
             alert => !_seen.TryGetValue(alert.Id, out var seen) || Differs(alert, seen) || alert.Peak != seen.Peak));
         _seen = stored;
-        Assign(clusters);
+        if (updated.SelectMany(region => region.Alerts).Any(alert => alert.Fires && NeedsIncident(alert.Record.View)))
+        {
+            Assign(clusters);
+        }
+
         RecordEvidence(alerts);
         EndMissingAlerts(updated);
         _rounds++;
@@ -197,6 +201,9 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         }
     }
 
+    private bool NeedsIncident(AlertView alert) =>
+        store.Index.Of(alert) is not { } known || known.Views().First(each => each.Id == alert.Id).ResolvedAt < alert.Problem.Since;
+
     private void Assign(IReadOnlyList<AlertCluster> clusters)
     {
         foreach (var cluster in clusters)
@@ -204,7 +211,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             foreach (var alert in cluster.Alerts.Select(alert => alert.Record.View))
             {
                 var known = store.Index.Of(alert);
-                if (known is null || known.Views().First(each => each.Id == alert.Id).ResolvedAt < alert.Problem.Since)
+                if (NeedsIncident(alert))
                 {
                     var (recent, since) =
                         IncidentAssignment.RecentOf(alert.Problem, store.All.Select(stored => stored.Incident), time.GetUtcNow());

@@ -64,7 +64,7 @@ internal sealed class AlertRound(
         await sender.SendAsync(queue.All, abandon.Token);
     }
 
-    private IncidentIndex Assign(List<RegionAlerts> updated, List<AlertCluster> groups)
+    private IncidentIndex Assign(List<RegionAlerts> updated, IReadOnlyList<AlertCluster> groups)
     {
         // An alert that another gateway has assigned must not open a second incident here.
         replicator.Receive();

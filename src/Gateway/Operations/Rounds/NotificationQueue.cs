@@ -36,7 +36,8 @@ internal sealed class NotificationQueue(
                 IncidentId = incidents.Of(alert.Current)?.Id ?? alert.Current.Id,
                 SilencedUntil = covering(alert.Current)?.Until,
             })));
-            silenced.UnionWith(region.Unalerted.Select(verdict => new AlertView("", verdict.Rule, "", verdict.Problem, null))
+            var unalerted = region.Silences.Active().Any() ? region.Unalerted : [];
+            silenced.UnionWith(unalerted.Select(verdict => new AlertView("", verdict.Rule, "", verdict.Problem, null))
                 .Concat(region.Alerts.Select(alert => alert.Current))
                 .Where(alert => covering(alert) is not null).Select(alert => alert.Problem));
         }

@@ -1,0 +1,18 @@
+using System.Collections;
+
+namespace Quorate.Gateway.Operations.Alerts;
+
+/// <summary>A list that is computed when it is first read. Most rounds never read their problems without an alert.</summary>
+/// <param name="items">Must not depend on anything that changes.</param>
+internal sealed class DeferredList<T>(Func<IEnumerable<T>> items) : IReadOnlyList<T>
+{
+    private readonly Lazy<List<T>> _list = new(() => [.. items()]);
+
+    public int Count => _list.Value.Count;
+
+    public T this[int index] => _list.Value[index];
+
+    public IEnumerator<T> GetEnumerator() => _list.Value.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+}
