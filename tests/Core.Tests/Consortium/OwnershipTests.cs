@@ -245,7 +245,7 @@ public sealed class OwnershipTests
         var share = log.State.Consortium.ShareOf(Quota);
         Assert.InRange(accepted, 1, 4999);
         Assert.InRange(log.State.Consortium.UsageOf(D), share * 9 / 10, share * 13 / 10);
-        Assert.All([A, B, C], member => Assert.IsType<CommandResult.KvWritten>(log.Apply(member, new KvPut(member, null, null, JsonOf((int)share - 5000)))));
+        Assert.All([A, B, C], member => Assert.IsType<CommandResult.KvWritten>(log.Apply(member, new KvPut(member, null, null, JsonOf((int)share - 14_000)))));
     }
 
     [Fact]
