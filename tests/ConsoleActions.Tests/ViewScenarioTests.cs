@@ -82,8 +82,17 @@ public sealed class ViewScenarioTests(TwoRegionsOfThreeNodes gateway) : ConsoleT
         await subscriber.MatchAsync(() => Api.In("all").ListSystemRowsAsync<TRow>(sort: "-state"), holds);
 
         var facet = SystemFacets.Of(typeof(TRow));
+        await Eventually.HoldsAsync(async () =>
+        {
+            var listed = PanelOf(await Api.GetOverviewAsync()).Rows.Select(row => (row.Id, row.State, row.Severity)).ToList();
+            return listed.Count > 0 && !listed.Except(subscriber.Rows.Select(row => (row.Id, row.State, row.Severity))).Any();
+        });
         await OpenAsync(Pages[facet]);
         SeeOnlyRows($"system-{facet}-row", () => [.. subscriber.Rows.Select(row => (row.Id, StateOf(row)))]);
+
+        static OverviewPanel<TRow> PanelOf(OverviewView view) =>
+            new OverviewPanel[] { view.Topology, view.Leaders, view.Locks, view.Queues, view.Lag, view.Conflicts }
+                .OfType<OverviewPanel<TRow>>().Single();
 
         // The page of conflicts shows a status in place of the state.
         static string StateOf(SystemRow row) =>

@@ -625,7 +625,7 @@ class LinkedTransfersResponse(TypedDict):
 class LiveMessage(TypedDict):
     #: The topic as named in the subscription.
     topic: str
-    #: Position in the topic's history; pass the last one seen to resume. For `locks`, `queues` and `kv` it is a log index.
+    #: Position in the topic's history; pass the last one seen to resume. For `locks` and `kv` it is a log index.
     version: int
     kind: Literal["snapshot", "delta", "missed"]
     at: str

@@ -588,7 +588,7 @@ export interface LinkedTransfersResponse {
 export interface LiveMessage {
   /** The topic as named in the subscription. */
   topic: string;
-  /** Position in the topic's history; pass the last one seen to resume. For `locks`, `queues` and `kv` it is a log index. */
+  /** Position in the topic's history; pass the last one seen to resume. For `locks` and `kv` it is a log index. */
   version: number;
   kind: "snapshot" | "delta" | "missed";
   at: string;

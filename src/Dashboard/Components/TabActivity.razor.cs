@@ -84,7 +84,7 @@ public sealed partial class TabActivity(BrowserTab tab, Browser browser, Current
     }
 
     private string ReadableTopics() =>
-        string.Join(' ', Topics.All.Append(Topics.Bus).Where(topic => LimitedAccess.ReadsTopic(user, topic)));
+        string.Join(' ', ConsoleTopics.All.Append(Topics.Bus).Where(topic => LimitedAccess.ReadsTopic(user, topic)));
 
     private void OnUserChanged() => _ = InvokeAsync(() =>
     {

@@ -41,6 +41,8 @@ internal static class LimitedAccess
     /// <summary>Mirrors the gateway, which rejects a subscription without a readable topic and logs that as an error.</summary>
     public static bool ReadsTopic(CurrentUser user, string topic) => topic switch
     {
+        ConsoleTopics.Queues => ReadsPartOf(user, AccessAreas.Queues),
+        ConsoleTopics.Conflicts => ReadsPartOf(user, AccessAreas.Documents),
         _ when topic.StartsWith(Topics.Overview, StringComparison.Ordinal) => ReadsOverview(user),
         _ when topic.StartsWith(Topics.Bus, StringComparison.Ordinal) => ReadsPartOf(user, AccessAreas.Events),
         _ when topic.StartsWith(Topics.Systems, StringComparison.Ordinal) => ReadsPartOf(user, AccessAreas.Systems),
@@ -48,7 +50,6 @@ internal static class LimitedAccess
         _ when topic.StartsWith(Topics.OpenIncidents, StringComparison.Ordinal) => ReadsAlerts(user),
         Topics.Problems or Topics.Incidents => ReadsAlerts(user),
         Topics.Kv => ReadsPartOf(user, AccessAreas.Keys),
-        Topics.Conflicts => ReadsPartOf(user, AccessAreas.Documents),
         _ => !AccessAreas.All.Contains(topic) || ReadsPartOf(user, topic),
     };
 

@@ -35,7 +35,7 @@ public sealed partial class LiveState : IAsyncDisposable
         _feed = feed;
         _time = time;
         _logger = logger;
-        _topics = topics ?? [.. Topics.All];
+        _topics = topics ?? [.. ConsoleTopics.All];
         _feed.StatusChanged += OnStatusChanged;
     }
 

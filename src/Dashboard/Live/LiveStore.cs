@@ -41,9 +41,6 @@ public sealed class LiveStore
     /// <summary>The regions and the links between them; null while there is only one, or nothing is known.</summary>
     public RegionsView? Regions { get; private set; }
 
-    /// <summary>Open conflicts in the gateway's own region.</summary>
-    public long OpenConflicts { get; private set; }
-
     /// <summary>What needs a human; null until it is known.</summary>
     public ProblemsView? Problems { get; private set; }
 
@@ -70,7 +67,7 @@ public sealed class LiveStore
     public long? IndexOf(string topic) => topic switch
     {
         Topics.Topology => Topology?.Nodes.Max(node => (long?)node.CommitIndex),
-        Topics.Locks or Topics.Queues or Topics.Kv or Topics.Elections when State(topic).HasData => State(topic).Version,
+        Topics.Locks or Topics.Kv or Topics.Elections when State(topic).HasData => State(topic).Version,
         _ => null,
     };
 
@@ -123,9 +120,6 @@ public sealed class LiveStore
                 break;
             case Topics.Systems:
                 Systems = Read<Page<SystemView>>(message.Payload).Items;
-                break;
-            case Topics.Conflicts:
-                OpenConflicts = Read<ConflictsPayload>(message.Payload).Open;
                 break;
             case Topics.Metrics:
                 TakeSamples(Read<MetricsPayload>(message.Payload).Samples, snapshot);

@@ -10,7 +10,7 @@ namespace Quorate.Dashboard.Live;
 internal sealed class TabFeed(ILiveFeed feed, BrowserTab tab, TimeProvider time) : ILiveFeed
 {
     private static readonly string[] Lists =
-        [Topics.Kv, Topics.Locks, Topics.Queues, Topics.Elections, Topics.Workflows, Topics.Conflicts, Topics.Cache, Topics.Blobs];
+        [Topics.Kv, Topics.Locks, ConsoleTopics.Queues, Topics.Elections, Topics.Workflows, ConsoleTopics.Conflicts, Topics.Cache, Topics.Blobs];
 
     private static readonly JsonElement NotFollowed = JsonSerializer.SerializeToElement(new Missed(0, "the tab does not show it"), ContractJson.Options);
 

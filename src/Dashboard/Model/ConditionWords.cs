@@ -32,7 +32,7 @@ internal static class ConditionWords
     {
         if (link is null)
         {
-            return text.Word("NodeLink", GraphEdge.Unmeasured);
+            return text.Word("NodeLink", LinkStates.Unmeasured);
         }
 
         var state = text.Word("NodeLink", link.IsSlow ? "slow" : link.State);
@@ -55,5 +55,5 @@ internal static class ConditionWords
 
     /// <summary>A link between regions is never shown as up without evidence.</summary>
     public static string StateOf(RegionLinkView link) =>
-        link is { State: RegionLinkStates.Up, IsAtLeast: true } ? GraphEdge.Unmeasured : link.State;
+        link is { State: RegionLinkStates.Up, IsAtLeast: true } ? LinkStates.Unmeasured : link.State;
 }

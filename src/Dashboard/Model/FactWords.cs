@@ -53,7 +53,7 @@ internal static class FactWords
     /// <summary>The worst row of the overview's panels that needs attention; null if there is none.</summary>
     public static string? OfOverview(IReadOnlyList<OverviewPanel> panels, Text text)
     {
-        var rows = panels.SelectMany(panel => panel.Rows).Where(row => RowSeverities.IsTroubled(row.Severity));
+        var rows = panels.SelectMany(panel => panel.Listed).Where(row => RowSeverities.IsTroubled(row.Severity));
         if (rows.MaxBy(row => RowSeverities.Rank(row.Severity)) is not { } worst)
         {
             // A panel lists only some of its rows.
@@ -62,13 +62,13 @@ internal static class FactWords
         }
 
         var place = worst.System == SystemView.Own ? worst.Region : worst.System;
-        var name = worst.Type switch
+        var name = worst switch
         {
-            "raft" => LogOf(place, text),
-            "region" => text["Fact.Link", worst.Detail, worst.Name],
+            { Type: "raft" } => LogOf(place, text),
+            SystemLag { Type: "region" } link => text["Fact.Link", link.Reads, link.Name],
             _ => Located(worst.Name, place, text),
         };
-        return Sentence(name, 1, StateWords.Of(FacetOf(panels.First(panel => panel.Rows.Contains(worst))), worst), text);
+        return Sentence(name, 1, StateWords.Of(worst), text);
     }
 
     /// <param name="rows">They have the same state, in the same system and region.</param>
@@ -98,16 +98,6 @@ internal static class FactWords
 
     public static string Located(string name, string? place, Text text) =>
         place is null ? name : text["Fact.In", name, place];
-
-    private static string FacetOf(OverviewPanel panel) => panel switch
-    {
-        OverviewTopology => SystemFacets.Members,
-        OverviewLeaders => SystemFacets.Leaders,
-        OverviewLocks => SystemFacets.Locks,
-        OverviewQueues => SystemFacets.Queues,
-        OverviewLag => SystemFacets.Lag,
-        _ => SystemFacets.Conflicts,
-    };
 
     private static bool IsBehind(SystemLag row) => row is { State: SystemStates.Slow or SystemStates.Behind } or
     {

@@ -6,9 +6,6 @@ public readonly record struct GraphPoint(double X, double Y);
 /// <param name="RoundTripMs">Of an append from the leader, or else of a probe.</param>
 public sealed record GraphEdge(string A, string B, string State, double? RoundTripMs)
 {
-    /// <summary>The state of an edge with a direction that no node has measured, and none that is down.</summary>
-    internal const string Unmeasured = LinkStates.Unmeasured;
-
     internal bool IsSlow { get; init; }
 
     /// <summary>The direction that is down, if the other one is up.</summary>
@@ -72,7 +69,7 @@ public static class GraphLayout
         var states = links.Select(link => link.State).ToHashSet();
         return states.Contains(LinkStates.Cut) ? LinkStates.Cut
             : states.Contains(LinkStates.Down) ? LinkStates.Down
-            : states.Contains(GraphEdge.Unmeasured) ? GraphEdge.Unmeasured
+            : states.Contains(LinkStates.Unmeasured) ? LinkStates.Unmeasured
             : LinkStates.Up;
     }
 }

@@ -48,7 +48,7 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     public string Source(string facet, string system) =>
         Filtered(Addresses.With(PageOf(facet), ("filter", system), (PastQuery.AtField, Moment)), Region, System);
 
-    public string Row(string facet, OverviewRow row) => (facet, row.System) switch
+    public string Row(string facet, SystemRow row) => (facet, row.System) switch
     {
         (SystemFacets.Conflicts, SystemView.Own) when At is not null => List(facet),
         (SystemFacets.Queues, _) when At is not null && (row.System == SystemView.Own || JobWords.IsLibrary(row.Type)) =>
@@ -58,7 +58,7 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
         (SystemFacets.Locks, SystemView.Own) => Filtered(Addresses.Lock(row.Name), row.Region),
         (SystemFacets.Queues, SystemView.Own) => Filtered(Addresses.Queue(row.Name), row.Region),
         (SystemFacets.Queues, _) when JobWords.IsLibrary(row.Type) => Filtered(Addresses.JobQueue(row.Id), Region),
-        (SystemFacets.Conflicts, SystemView.Own) => Filtered(Addresses.Conflict(row.Id), Region),
+        (SystemFacets.Conflicts, SystemView.Own) => Filtered(Addresses.Conflict(((SystemConflict)row).ConflictId!), Region),
         (SystemFacets.Leaders, SystemView.Own) when row.Type == SystemElection.RowType =>
             Filtered(Addresses.Election(row.Name), row.Region),
         (SystemFacets.Leaders, SystemView.Own) => Source(facet, row.System),

@@ -105,17 +105,17 @@ internal static class OverviewWords
             : text["Board.Place", problem.Region];
 
     /// <summary>The word for a row's state, with the number of failures that it is about.</summary>
-    public static string StateOf(this Text text, string facet, OverviewRow row) => row switch
+    public static string StateOf(this Text text, SystemRow row) => row switch
     {
         { State: SystemStates.Conflict, System: SystemView.Own } => text.Word("Conflict.Status", ConflictStatuses.Open),
         _ when ConflictStatuses.All.Contains(row.State) => text.Word("Conflict.Status", row.State),
-        { State: SystemStates.Alerting } when RowWords.Failures(row.Problem, row.DeadLetters, text) is { } counted =>
-            counted,
-        _ => text.State(StateWords.Of(facet, row)),
+        { State: SystemStates.Alerting, Problems: [var kind, ..] }
+            when RowWords.Failures(kind, RowFigures.FailuresOf(row), text) is { } counted => counted,
+        _ => text.State(StateWords.Of(row)),
     };
 
     /// <returns>The row of a cluster in Byzantine mode, if all other rows are its elections; otherwise null.</returns>
-    public static OverviewRow? OnlyConsensus(OverviewLeaders leaders)
+    public static SystemLeader? OnlyConsensus(OverviewLeaders leaders)
     {
         var others = leaders.Rows.Where(row => row.Type != SystemElection.RowType).ToList();
         var isAlone = leaders.Elections is null || leaders.Partitions == leaders.Elections.Total + 1;

@@ -66,7 +66,7 @@ internal static class RowWords
         }
 
         if (row is SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
-            && Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted)
+            && Failures(kind, RowFigures.FailuresOf(queue), text) is { } counted)
         {
             return FailureWords.OfRow(text.Word("RowProblem", kind), counted, queue.Failures, text, now);
         }

@@ -1,4 +1,5 @@
 using Quorate.Dashboard.Components.Pages.Conflicts;
+using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
@@ -22,7 +23,7 @@ public class ConflictsPageTests : ConsoleContext
         Eventually(page, () => Assert.Contains("concurrently", Find(page, "empty-state").TextContent, StringComparison.OrdinalIgnoreCase));
 
         Gateway.Answer("GET", "/api/v1/conflicts?limit=100", new Page<ConflictView>([RegionExamples.Conflict()], null));
-        Feed.Snapshot(Topics.Conflicts, new ConflictsPayload([RegionExamples.Conflict()], 1));
+        Feed.Snapshot(ConsoleTopics.Conflicts, new RowsPayload<SystemConflict>([], [], [], 1, true, []));
 
         Eventually(page, () => Assert.Equal("c1", Assert.Single(All(page, "conflict-row")).GetAttribute("data-key")));
         Assert.Contains("open", Find(page, "conflict-status").TextContent);

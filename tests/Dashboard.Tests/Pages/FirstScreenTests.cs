@@ -7,8 +7,8 @@ public class FirstScreenTests : ConsoleContext
 {
     private const string Healthy = RowSeverities.Healthy;
 
-    private static readonly OverviewRow Log =
-        new("l", "log", "raft", SystemView.Own, null, "ok", Healthy, null, 3, "n2", null);
+    private static readonly SystemLeader Log =
+        SystemLeader.Of("log", "raft", "n2", ["n1", "n2", "n3"], 3) with { System = SystemView.Own };
 
     private static Topology Cluster => Examples.Cluster() with
     {
@@ -64,7 +64,7 @@ public class FirstScreenTests : ConsoleContext
         Bus.Delta(Topics.Overview, obstacle switch
         {
             "data" => New with { IsNew = false },
-            "a lock" => New with { Locks = new(1, 0) { Rows = [Log with { Name = "orders" }] } },
+            "a lock" => New with { Locks = new(1, 0) { Rows = [SystemLock.Of("orders", "lock", ["a"], 0, null)] } },
             "an election" => New with { Leaders = New.Leaders with { Elections = new(1, 0, 0) } },
             "a system" => New with { Sources = [.. New.Sources, new("cache", null, "redis", Healthy, null, 0, [], [])] },
             _ => New,

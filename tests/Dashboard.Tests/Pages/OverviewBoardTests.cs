@@ -15,10 +15,14 @@ public class OverviewBoardTests : ConsoleContext
         RowSeverities.Healthy,
         IsEmpty: false,
         [],
-        [new(SystemView.Own, "eu", SystemView.Own, RowSeverities.Healthy, null, 1, [Row("n1")], [])],
+        [new(SystemView.Own, "eu", SystemView.Own, RowSeverities.Healthy, null, 1, [Own(new SystemMember("n1", "leader", SystemStates.Ok, ""))], [])],
         new(1, 1, 0),
         new(1, 1, 0, 0),
-        new(1, 0) { Rows = [Row("shop/checkout")], Trend = new(Time.Now.AddHours(-1), 900, [1, null, null, 2], [3]) },
+        new(1, 0)
+        {
+            Rows = [Own(SystemLock.Of("shop/checkout", "lock", [], 0, null))],
+            Trend = new(Time.Now.AddHours(-1), 900, [1, null, null, 2], [3]),
+        },
         new(0, 0, 0, null),
         new(0, null),
         new(0, 0));
@@ -210,8 +214,15 @@ public class OverviewBoardTests : ConsoleContext
     [Fact]
     public void Queues_HaveEachFigureBesideItsOwnLabel()
     {
-        var jobs = Row("bull:mails") with { State = SystemStates.Alerting, Problem = ProblemKinds.JobsFailed, DeadLetters = 18 };
-        var own = jobs with { Name = "mails", Problem = ProblemKinds.DeadLetters, Value = 106, DeadLetters = 5 };
+        var alerting = Own(new SystemQueue("bull:mails", "queue", SystemStates.Alerting, 0, null));
+        var jobs = alerting with { Problems = [ProblemKinds.JobsFailed], Jobs = Empty<JobQueueView>() with { Failed = 18 } };
+        var own = alerting with
+        {
+            Name = "mails",
+            Problems = [ProblemKinds.DeadLetters],
+            Depth = 106,
+            Queue = Empty<QueueView>() with { Dead = 5 },
+        };
 
         var page = Show(Healthy with { Queues = new(2, 106, 23, null) { FailedJobs = 18, Rows = [jobs, own] } });
 
@@ -233,7 +244,12 @@ public class OverviewBoardTests : ConsoleContext
     [Fact]
     public void VacantElection_CountsInTheLeadersPanel_AndLeadsToItsPage()
     {
-        var row = Row("scheduler") with { Type = "election", State = SystemStates.Leaderless, Region = null };
+        var row = SystemLeader.Of("scheduler", "election", null, [], 0) with
+        {
+            System = SystemView.Own,
+            Severity = RowSeverities.Healthy,
+            Election = new([], 0),
+        };
 
         var page = Show(Healthy with { Leaders = new(2, 1, 1, 0) { Elections = new(1, 1, 0), Rows = [row] } });
 
@@ -260,8 +276,8 @@ public class OverviewBoardTests : ConsoleContext
     [Fact]
     public void Lag_ThatIsUnknownOrABound_IsNotShownAsMeasured()
     {
-        var link = Row("us") with { Type = "region", State = SystemStates.Stopped, Detail = "eu", Value = null };
-        var group = Row("billing") with { System = "events", Value = 30, IsAtLeast = true };
+        var link = Own(new SystemLag("us", "region", SystemStates.Stopped, "eu", "records", 0, []) { IsAtLeast = true });
+        var group = link with { Name = "billing", Type = "group", System = "events", BehindSeconds = 30 };
 
         var page = Show(Healthy with { Lag = new(2, 30) { IsAtLeast = true, Rows = [link, group] } });
 
@@ -270,7 +286,10 @@ public class OverviewBoardTests : ConsoleContext
         Assert.Equal(2, Find(page, "overview-board").TextContent.Split("more than").Length - 1);
     }
 
-    private static OverviewRow Row(string name) => new(name, name, "leader", SystemView.Own, "eu", SystemStates.Ok, RowSeverities.Healthy, null, 0, null, null);
+    private static TRow Own<TRow>(TRow row)
+        where TRow : SystemRow => (TRow)((SystemRow)row with { System = SystemView.Own, Region = "eu" });
+
+    private static T Empty<T>() => System.Text.Json.JsonSerializer.Deserialize<T>("{}")!;
 
     private ProblemGroupView Group(string kind) => new(
         kind, ProblemSeverities.Warning, Time.Now, "", 1,

@@ -174,8 +174,7 @@ public sealed class PastObjectTests : ConsoleContext
     [Fact]
     public void Overview_LeadsToThePageOfAQueueAtItsTime()
     {
-        var row = System.Text.Json.JsonSerializer.Deserialize<OverviewRow>(
-            """{"id":"quorate/mails","system":"quorate","region":"us","name":"mails","type":"queue"}""", System.Text.Json.JsonSerializerOptions.Web)!;
+        var row = new SystemQueue("mails", "queue", SystemStates.Ok, 0, null) { System = SystemView.Own, Region = "us" };
 
         Assert.Equal(
             $"/queues/detail?queue=mails&region=us&{At}",

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Quorate.Dashboard.Components.Layout;
 using Quorate.Dashboard.Components.Pages.Queues;
+using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
@@ -16,7 +17,7 @@ public class QueuesPageTests : ConsoleContext
         var page = Show("/queues", Examples.Queue("orders", ready: 3));
 
         _queues = [Examples.Queue("orders", ready: 1234)];
-        Feed.Snapshot(Topics.Queues, new QueuesPayload([], [], 1));
+        Feed.Snapshot(ConsoleTopics.Queues, new RowsPayload<SystemQueue>([], [], [], 1, true, []));
 
         Eventually(page, () => Assert.Contains("1,234", Line(Find(page, "queue-row")).TextContent));
     }
@@ -67,7 +68,7 @@ public class QueuesPageTests : ConsoleContext
         Assert.DoesNotContain("blank", First(page, "th.column-ready").ClassList);
 
         _queues = [Examples.Queue("orders", ready: 3, oldestSeconds: 60)];
-        Feed.Snapshot(Topics.Queues, new QueuesPayload([], [], 1));
+        Feed.Snapshot(ConsoleTopics.Queues, new RowsPayload<SystemQueue>([], [], [], 1, true, []));
 
         Eventually(page, () => Assert.Empty(Query(page, "th.column-oldestEnqueuedAt.blank")));
     }
@@ -78,7 +79,7 @@ public class QueuesPageTests : ConsoleContext
         var page = Show("/queues", Examples.Queue("a"), Examples.Queue("b"));
 
         _queues = [Examples.Queue("b")];
-        Feed.Snapshot(Topics.Queues, new QueuesPayload([], [], 1));
+        Feed.Snapshot(ConsoleTopics.Queues, new RowsPayload<SystemQueue>([], [], [], 1, true, []));
 
         Eventually(page, () => Assert.Equal(["b"], Names(page)));
     }

@@ -74,10 +74,10 @@ public class StateWordsTests
     [Fact]
     public void Overview_HasTheWordOfTheRow()
     {
-        var row = new OverviewRow("q", "q", "queue", SystemView.Own, null, "ok", "healthy", null, 0, null, null);
+        var row = new SystemQueue("q", "queue", SystemStates.Ok, 0, null) { System = SystemView.Own };
 
-        Assert.Equal("已暂停", Chinese.StateOf(SystemFacets.Queues, row with { State = SystemStates.Paused }));
-        Assert.Equal("健康", Chinese.StateOf(SystemFacets.Queues, row));
+        Assert.Equal("已暂停", Chinese.StateOf(row with { State = SystemStates.Paused }));
+        Assert.Equal("健康", Chinese.StateOf(row));
     }
 
     [Fact]

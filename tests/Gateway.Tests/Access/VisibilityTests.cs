@@ -39,7 +39,7 @@ public sealed class VisibilityTests(PermissionCluster cluster)
             await AssertNarrowedAsync(path, GetAsync);
         }
 
-        foreach (var topic in (string[])[Topics.Conflicts, Topics.Problems, Topics.Events, Topics.Cache, Topics.Queues, Topics.Bus + "#"])
+        foreach (var topic in (string[])["systems:conflicts", Topics.Problems, Topics.Events, Topics.Cache, "systems:queues", Topics.Bus + "#"])
         {
             await AssertNarrowedAsync(topic, cluster.SnapshotAsync);
         }

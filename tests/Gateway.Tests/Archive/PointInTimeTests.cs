@@ -29,7 +29,7 @@ public sealed class PointInTimeTests
             await client.GetOverviewAsync();
             var summary = await TryAsync(client.AsOf(DateTimeOffset.UtcNow).GetFacetSummaryAsync(SystemFacets.Locks));
             then = summary?.RecordedAt ?? then;
-            return summary is { Total: 1 } && (await client.AsOf(then).GetOverviewAsync()).Locks.Rows is [{ Detail: Holder }];
+            return summary is { Total: 1 } && (await client.AsOf(then).GetOverviewAsync()).Locks.Rows is [{ Holders: [Holder] }];
         });
         var past = client.AsOf(then);
         Assert.Equal([Holder], Assert.Single((await past.ListSystemRowsAsync<SystemLock>()).Items).Holders);
@@ -37,7 +37,7 @@ public sealed class PointInTimeTests
         await client.PutSystemAsync("shop", $"redis://{redis.Address}");
 
         Assert.Equal([PayloadPolicies.Placeholder], Assert.Single((await past.ListSystemRowsAsync<SystemLock>()).Items).Holders);
-        Assert.Equal(PayloadPolicies.Placeholder, Assert.Single((await past.GetOverviewAsync()).Locks.Rows).Detail);
+        Assert.Equal(PayloadPolicies.Placeholder, Assert.Single((await past.GetOverviewAsync()).Locks.Rows).Holders.Single());
     }
 
     [RedisFact]

@@ -36,7 +36,7 @@ public sealed class ElectionRowTests
         await Eventually.HoldsAsync(async () =>
             await client.GetOverviewAsync() is { Leaders: { Partitions: 2, Led: 2 } });
         var overview = await client.GetOverviewAsync();
-        Assert.Equal([rows[0].Leader, "w2"], overview.Leaders.Rows.Select(row => row.Detail));
+        Assert.Equal([rows[0].Leader, "w2"], overview.Leaders.Rows.Select(row => row.Leader));
         Assert.Equal(rows[0].Leader, overview.Sources[0].Terms[^1].Leader);
     }
 

@@ -40,9 +40,9 @@ public sealed class FollowerRowTests
 
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var feed = new LiveFeed(new LiveFeedOptions { GatewayUrl = () => gateway.Address });
-        await foreach (var message in feed.Subscribe([Topics.Lag]).WithCancellation(limit.Token))
+        await foreach (var message in feed.Subscribe(["systems:lag"]).WithCancellation(limit.Token))
         {
-            if (message.Payload.Deserialize<LagPayload>(ContractJson.Options)!.Nodes?.Any(IsBehind) == true)
+            if (message.Payload.Deserialize<RowsPayload<SystemLag>>(ContractJson.Options)!.Items.Any(IsBehind))
             {
                 break;
             }

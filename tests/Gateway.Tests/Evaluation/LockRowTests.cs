@@ -31,7 +31,7 @@ public sealed class LockRowTests
         var problem = (await client.GetProblemsAsync()).Items.Single(IsOurs);
         Assert.Equal(($"Lock 'report' is stuck: 1 client is waiting, and it is held by {names}.", names),
             (problem.Message, problem.Detail));
-        Assert.Equal(names, Assert.Single((await client.GetOverviewAsync()).Locks.Rows).Detail);
+        Assert.Equal(names, JoinedNames.Of((await client.GetOverviewAsync()).Locks.Rows.Single().Holders));
         await client.ForceReleaseLockAsync("report");
         await waiting;
 

@@ -77,7 +77,7 @@ public sealed class EstimateTests
 
         var totals = FacetSummarizer.Summarize(SystemFacets.Lag, [link, group], null);
 
-        Assert.Equal([null, 4], totals.Rows.Select(row => row.Value));
+        Assert.Equal([null, 4], totals.Rows.Select(RowFigures.SizeOf));
         Assert.Equal(new(4, IsAtLeast: true), totals.WorstLag());
         Assert.True(FacetSummarizer.Summarize(SystemFacets.Lag, [link], null).WorstLag().IsUnknown);
     }

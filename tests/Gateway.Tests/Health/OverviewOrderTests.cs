@@ -17,7 +17,7 @@ public sealed class OverviewOrderTests
             ["__transaction_state:0", "orders:0", "mails:0", "__consumer_offsets:0"], merged.Select(row => row.Name));
     }
 
-    private static IReadOnlyList<OverviewRow> RowsOf(SystemRow[] rows) =>
+    private static IReadOnlyList<SystemRow> RowsOf(SystemRow[] rows) =>
         FacetSummarizer.Summarize(SystemFacets.Leaders, rows, null).Rows;
 
     private static SystemLeader Partition(string name) =>

@@ -57,7 +57,7 @@ public sealed class ReplayTests : IAsyncLifetime, IDisposable
         var client = new QuorateClient(http);
         using var limit = new CancellationTokenSource(3 * Eventually.Deadline);
         var firstMessage = new LiveFeed(new LiveFeedOptions { GatewayUrl = () => gateway.Address })
-            .Subscribe([Topics.Queues], null, limit.Token).FirstAsync(limit.Token).AsTask();
+            .Subscribe([Topics.Locks], null, limit.Token).FirstAsync(limit.Token).AsTask();
 
         // The alert's delay of 5 seconds also gives each sampler several turns.
         _nodes.Followers.First().Stop();

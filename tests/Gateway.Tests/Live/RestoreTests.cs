@@ -17,7 +17,7 @@ public sealed class RestoreTests : IAsyncLifetime
     private const string Orders = Topics.Bus + "orders";
 
     private static readonly string[] Replicated =
-        [Keys, Orders, Topics.Kv, Topics.Locks, Topics.Queues, Topics.Elections, Topics.Conflicts, Topics.Leaders];
+        [Keys, Orders, Topics.Kv, Topics.Locks, Topics.Elections, Topics.Leaders];
 
     private readonly string _backup = Path.GetTempFileName();
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(2));

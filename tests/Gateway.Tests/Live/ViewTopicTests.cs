@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
 using Quorate.Gateway.Operations.Evaluation;
 using Quorate.Gateway.Tests.Systems;
+using Quorate.Server.Platform.Api.Problems;
+using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Tests.Live;
 
@@ -65,6 +67,34 @@ public sealed class ViewTopicTests(GuardedFixture gateways) : IDisposable
         }
 
         await Eventually.HoldsAsync(() => topics.Count == 0);
+    }
+
+    [Fact]
+    public async Task Account_WithItsShareOfSubscriptions_IsRefused_AndOthersAreNot()
+    {
+        var topics = gateways.Plain.Service<ViewTopics>();
+        await Eventually.HoldsAsync(() => topics.Count == 0);
+        var grants = Rights.All.View.Grants;
+        var opened = Enumerable.Range(0, 256).Select(number => Open("greedy", number)).ToList();
+        try
+        {
+            Assert.Throws<RefusedRequestException>(() => Open("greedy", 256));
+            opened.Add(Open("other", 256));
+            opened[0].Dispose();
+            opened[0] = Open("other", 257);
+        }
+        finally
+        {
+            opened.ForEach(topic => topic.Dispose());
+        }
+
+        Assert.Equal(0, topics.Count);
+
+        IDisposable Open(string account, int number)
+        {
+            var parameter = $"locks?search={_name}{number}";
+            return (IDisposable)topics.Open(Topics.SystemRows + parameter, parameter, new Rights(account, [], grants));
+        }
     }
 
     [Theory]

@@ -28,7 +28,7 @@ public sealed class DemoJobsTests
         Assert.True(rows[0].Jobs is { Delayed: 8, Failed: >= 18, IsPaused: false, Workers: 1, ReadOnlyReason: null }, $"{rows[0].Jobs}");
         Assert.True(rows[1].Jobs is { Ready: 12, Failed: 0, IsPaused: true }, $"{rows[1].Jobs}");
         await time.UntilAsync(async () => (await client.GetOverviewAsync(Redis)).Queues is
-            { Queues: 2, Depth: >= 12, DeadLetters: >= 18, FailedJobs: >= 18 } queues && queues.Rows.Any(row => row.DeadLetters >= 18));
+            { Queues: 2, Depth: >= 12, DeadLetters: >= 18, FailedJobs: >= 18 } queues && queues.Rows.Any(row => row.Jobs?.Failed >= 18));
         await time.UntilAsync(async () =>
             (await client.GetProblemsAsync()).Items.Any(problem => problem is { Kind: ProblemKinds.JobsFailed, Subject: $"{Redis}/{Mails}" }));
         await HistoryTests.AwaitAsync(cluster, $"{Routes.Series}?query=quorate_system_job_paused", "bull:thumbnails");

@@ -87,7 +87,7 @@ public sealed class SavedViewTests(PermissionCluster cluster)
         Assert.All(overview.Sources, source => Assert.True(source is { NodeCount: 0, Nodes: [], Terms: [] }));
         Assert.All<OverviewPanel>(
             [overview.Topology, overview.Leaders, overview.Locks, overview.Conflicts, overview.Lag],
-            panel => Assert.True(panel is { IsRestricted: true, Rows: [], Trend: null }));
+            panel => Assert.True(panel is { IsRestricted: true, Listed: [], Trend: null }));
         foreach (var (caller, path) in ((ApiClient, string)[])
             [(limited, Routes.SavedViews), (limited, $"{Routes.Overview}?at=2026-05-01T12:30:00Z"), (keys, Routes.Overview)])
         {

@@ -10,6 +10,7 @@ public partial class FacetTable<TRow>
     private const string TopicField = "topic";
 
     private long _version;
+    private FacetSummary? _followedSummary;
 
     /// <summary>Read only on the page of a system with the option <c>dormant</c>, which has no summary.</summary>
     private FacetSummary? _ownSummary;
@@ -129,6 +130,16 @@ public partial class FacetTable<TRow>
     {
         base.OnInitialized();
         Navigation.LocationChanged += OnMoved;
+    }
+
+    /// <summary>An account that does not receive the lag topic reads the rows again with each summary.</summary>
+    protected override void OnParametersSet()
+    {
+        if (!LimitedAccess.ReadsCluster(User) && !ReferenceEquals(Summary, _followedSummary))
+        {
+            _followedSummary = Summary;
+            Prepare();
+        }
     }
 
     protected override void Disposing() => Navigation.LocationChanged -= OnMoved;

@@ -31,7 +31,7 @@ public sealed record NetworkLink(string A, string B, string State, string Label,
 
     public bool IsBroken => State is LinkStates.Down or LinkStates.Cut;
 
-    public bool IsFaulty => State is not (LinkStates.Up or GraphEdge.Unmeasured) || IsSlow;
+    public bool IsFaulty => State is not (LinkStates.Up or LinkStates.Unmeasured) || IsSlow;
 
     public bool IsSlow { get; init; }
 

@@ -35,7 +35,7 @@ internal static class NetworkPeers
     private static int RankOf(RegionLinkView way) => ConditionWords.StateOf(way) switch
     {
         RegionLinkStates.Up => 0,
-        GraphEdge.Unmeasured => 1,
+        LinkStates.Unmeasured => 1,
         RegionLinkStates.Behind => 2,
         _ => 3,
     };

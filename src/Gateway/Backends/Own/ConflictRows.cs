@@ -43,16 +43,16 @@ internal sealed class ConflictRows(ClusterClient cluster)
         }
     }
 
-    private static SystemConflict? Find(ClusterState state, string id) =>
-        state.Regions.Conflicts.Get(id) is { Status: ConflictStatus.Open } conflict
-            ? RowOf(conflict, ConflictViews.DetectedAt(state, conflict))
-            : null;
-
-    private static SystemConflict RowOf(Conflict conflict, DateTimeOffset detectedAt) =>
+    public static SystemConflict RowOf(Conflict conflict, DateTimeOffset detectedAt) =>
         new($"{conflict.Collection}/{conflict.Key}", "document", SystemStates.Conflict, conflict.Writers)
         {
             System = SystemView.Own,
             ConflictId = conflict.Id,
             DetectedAt = detectedAt,
         };
+
+    private static SystemConflict? Find(ClusterState state, string id) =>
+        state.Regions.Conflicts.Get(id) is { Status: ConflictStatus.Open } conflict
+            ? RowOf(conflict, ConflictViews.DetectedAt(state, conflict))
+            : null;
 }

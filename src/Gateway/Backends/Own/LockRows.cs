@@ -12,7 +12,8 @@ internal sealed class LockRows(ClusterClient cluster)
 {
     private static readonly TimeSpan ShownFor = TimeSpan.FromMinutes(5);
 
-    private readonly StateIndex<LockState, SystemRow> _rows = new(cluster, ObjectTables.Locks, row => row.Name);
+    private readonly StateIndex<LockState, SystemRow> _rows =
+        new(cluster, ObjectTables.Locks, row => row.Name) { Changes = { FollowsCalendar = true } };
 
     /// <returns>In the order of the names. Without a recent deadlock, it is the same instance until a lock changes.</returns>
     public IReadOnlyList<SystemRow> Read(DateTimeOffset now)

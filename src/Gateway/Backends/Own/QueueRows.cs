@@ -14,7 +14,7 @@ internal sealed class QueueRows
 
     public QueueRows(ClusterClient cluster, QueueSampler sampler, TrendSet trends)
     {
-        _rows = new(cluster, ObjectTables.Queues, row => row.Name);
+        _rows = new(cluster, ObjectTables.Queues, row => row.Name) { Changes = { FollowsCalendar = true } };
         _sampler = sampler;
         _trends = trends;
         sampler.RatesChanged += _rows.Changes.Add;

@@ -16,6 +16,9 @@ internal sealed partial class AlertKeeper
     /// <summary>After this time, a duplicate is better than an alert that waits for the end of a replay.</summary>
     private const int MaxLoadingRounds = 120;
 
+    /// <summary>The resting problems take turns as candidates for the places that other alerts have freed.</summary>
+    private const int RestingPerRound = 100;
+
     private int _loadingRounds;
 
     private async Task AdmitAsync(
@@ -32,7 +35,8 @@ internal sealed partial class AlertKeeper
         var ended = alerts.Values.Select(alert => alert.Value.View)
             .Where(alert => alert.Ending?.Code is AlertEndings.Cleared or AlertEndings.Removed or AlertEndings.Skipped)
             .ToLookup(ProblemKey.Of, alert => alert.ResolvedAt);
-        var fresh = verdicts.Values.ExceptBy(open.Select(alert => KeyOf(alert.Record.View)), KeyOf)
+        var resting = _evaluation!.Resting.InTurn(_rounds, RestingPerRound);
+        var fresh = verdicts.Values.Concat(resting).ExceptBy(open.Select(alert => KeyOf(alert.Record.View)), KeyOf)
             .Where(verdict => !verdict.IsUnknown && IsOfThisRegion(verdict) && !(verdict.ReadAt < ended[verdict.Key].Max()))
             .Where(verdict => !AwaitsState(verdict))
             .Where(verdict => verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy));

@@ -91,7 +91,7 @@ internal sealed partial class AlertKeeper(
     /// <summary>Applies an evaluation to the alerts.</summary>
     public async Task<RegionAlerts> UpdateAsync(HealthEvaluation evaluation, CancellationToken cancel)
     {
-        var verdicts = evaluation.Verdicts.DistinctBy(KeyOf).ToDictionary(KeyOf);
+        var verdicts = evaluation.Judged.DistinctBy(KeyOf).ToDictionary(KeyOf);
         var alerts = ledger.Read();
         Observe([.. alerts.Values.Select(alert => alert.Value)], verdicts, evaluation);
         if (_writing.IsCompleted)
@@ -118,10 +118,11 @@ internal sealed partial class AlertKeeper(
                 IsOwn = alert.Gateway == gateway.Value && !repeated.Contains(each.Key),
             };
         }).ToList();
-        var unalerted = verdicts.Values.Where(verdict => verdict.Fires && IsOfThisRegion(verdict))
+        var unalerted = new DeferredList<Verdict>(() => evaluation.Verdicts.DistinctBy(KeyOf)
+            .Where(verdict => verdict.Fires && IsOfThisRegion(verdict))
             .ExceptBy(tracked.Where(alert => alert.Fires).Select(alert => KeyOf(alert.Current)), KeyOf)
-            .Select(verdict => verdict with { Problem = ProblemOf(verdict) });
-        return new RegionAlerts(region.Id, ledger, silences, isCurrent, evaluation, tracked, new DeferredList<Verdict>(() => unalerted));
+            .Select(verdict => verdict with { Problem = ProblemOf(verdict) }));
+        return new RegionAlerts(region.Id, ledger, silences, isCurrent, evaluation, tracked, unalerted);
     }
 
     /// <summary>

@@ -24,7 +24,7 @@ internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISe
     {
         var earlier = _selectors;
         var selectors = new Dictionary<ProblemKey, SeriesSelector?>();
-        foreach (var verdict in Choose(health.Verdicts))
+        foreach (var verdict in Choose(health.Latest.Judged))
         {
             selectors[verdict.Key] = earlier.GetValueOrDefault(verdict.Key) ?? SelectorOf(verdict.Problem);
         }

@@ -10,7 +10,7 @@ internal sealed class OverridePreview(HealthMonitor health, AlertKeeper keeper)
     public AlertOverrideChange Of(HealthRule rule, AlertOverrideView added, Rights rights)
     {
         var evaluation = health.Latest;
-        var facts = evaluation.Answers.GetValueOrDefault(rule.Name)?.Facts;
+        var facts = evaluation.Answers.GetValueOrDefault(rule.Name)?.Facts?.Whole();
         var answer = facts is null ? RuleAnswer.Unknown : RuleAnswer.Of(rule, facts);
         var findings = answer.Findings.ToLookup(found => found.Target.Subject);
 

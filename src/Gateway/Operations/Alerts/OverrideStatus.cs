@@ -25,7 +25,7 @@ internal sealed class OverrideStatus(
         var listed = info.IsAttached ? AttachedOf(info, attached) : NamesOf(info, answer.Facts).Select(ProblemTarget.Named);
 
         // Some objects, such as failed tasks of the gateway, exist only while they have a problem.
-        var found = answer.Facts is null ? [] : rule.Find(answer.Facts).Select(each => each.Target);
+        var found = answer.Facts is null ? [] : rule.Find(answer.Facts.Whole()).Select(each => each.Target);
         var targets = listed.Concat(found).ToList();
         return overrides.ConvertAll(each => each with { Status = StatusOf(each) });
 

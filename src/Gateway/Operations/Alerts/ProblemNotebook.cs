@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Quorate.Gateway.Operations.Health;
 using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Resting;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Records;
 
@@ -22,6 +23,9 @@ internal sealed class ProblemNotebook
     /// <summary>A write that failed is repeated only this often, because the store can be full for long.</summary>
     private const int RetryRounds = 10;
 
+    /// <summary>Many unsaved notes wait longer, so that their retries have a constant cost.</summary>
+    private const int RetriedPerRound = 100;
+
     private static readonly SharedRecords<Page> Pages = new(RecordBudget.ProblemNotes);
 
     private readonly ClusterClient _cluster;
@@ -31,6 +35,10 @@ internal sealed class ProblemNotebook
 
     /// <summary>The changes that the cluster does not have yet. Null deletes a note.</summary>
     private readonly ConcurrentDictionary<ProblemKey, ProblemNote?> _unsaved = [];
+    /// <summary>The keys of the notes whose problem can end in a round, because its object does not rest.</summary>
+    private readonly ConcurrentDictionary<ProblemKey, bool> _followed = [];
+
+    private RestingVerdicts _resting = RestingVerdicts.None;
     private Dictionary<ProblemKey, int> _absent = [];
     private int _retryIn;
 
@@ -74,7 +82,7 @@ internal sealed class ProblemNotebook
         }
 
         var present = evaluation.Quiet.Keys.ToHashSet();
-        foreach (var verdict in evaluation.Verdicts.Where(verdict => _notes.ContainsKey(verdict.Key)))
+        foreach (var verdict in evaluation.Judged.Where(verdict => _notes.ContainsKey(verdict.Key)))
         {
             present.Add(verdict.Key);
             if (owns.GetValueOrDefault(verdict.Key) && !verdict.IsUnknown)
@@ -88,9 +96,10 @@ internal sealed class ProblemNotebook
         }
 
         // Enabling a rule again must not repeat the waves that had ended.
-        present.UnionWith(_notes.Where(each => each.Value.IsSettled).Select(each => each.Key)
+        var notes = Followed(evaluation.Resting);
+        present.UnionWith(notes.Where(each => each.Value.IsSettled).Select(each => each.Key)
             .Where(key => !evaluation.Answers.ContainsKey(key.Rule)));
-        _absent = _notes.Where(each => !present.Contains(each.Key) && evaluation.HasEnded(each.Key, each.Value.At))
+        _absent = notes.Where(each => !present.Contains(each.Key) && evaluation.HasEnded(each.Key, each.Value.At))
             .ToDictionary(each => each.Key, each => _absent.GetValueOrDefault(each.Key) + 1);
         foreach (var (key, _) in _absent.Where(each => each.Value >= AbsentRounds))
         {
@@ -113,7 +122,7 @@ internal sealed class ProblemNotebook
             var isSaved = await Pages.TryPutAsync(_cluster, changes.Key, page, stored?.Revision ?? 0, cancel);
             if (isSaved is null)
             {
-                _retryIn = RetryRounds;
+                _retryIn = RetryRounds + (_unsaved.Count / RetriedPerRound);
             }
 
             foreach (var change in changes.Where(_ => isSaved == true))
@@ -154,10 +163,46 @@ internal sealed class ProblemNotebook
                 var key = new ProblemKey(page.Rule, subject == "" ? null : subject);
                 if (note is not null && !_unsaved.ContainsKey(key))
                 {
-                    _notes[key] = note;
+                    Keep(key, note);
                 }
             }
         }
+    }
+
+    private void Keep(ProblemKey key, ProblemNote note)
+    {
+        var isNew = !_notes.ContainsKey(key);
+        _notes[key] = note;
+        if (isNew)
+        {
+            _followed[key] = true;
+        }
+    }
+
+    private Dictionary<ProblemKey, ProblemNote> Followed(RestingVerdicts resting)
+    {
+        foreach (var key in resting.WokenSince(_resting))
+        {
+            _followed[key] = true;
+        }
+
+        _resting = resting;
+        Dictionary<ProblemKey, ProblemNote> notes = [];
+        foreach (var (key, _) in _followed)
+        {
+            _followed.TryRemove(key, out _);
+            if (_notes.GetValueOrDefault(key) is { } note && !resting.Holds(key))
+            {
+                notes[key] = note;
+            }
+        }
+
+        foreach (var key in notes.Keys)
+        {
+            _followed[key] = true;
+        }
+
+        return notes;
     }
 
     /// <param name="note">Null deletes it. Another time alone is no change.</param>
@@ -176,7 +221,7 @@ internal sealed class ProblemNotebook
         }
         else
         {
-            _notes[key] = note;
+            Keep(key, note);
         }
     }
 

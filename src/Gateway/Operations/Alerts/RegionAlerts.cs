@@ -1,4 +1,5 @@
 using Quorate.Gateway.Operations.Health;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Operations.Alerts;
 

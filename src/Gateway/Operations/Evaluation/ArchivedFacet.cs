@@ -61,7 +61,10 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
             State.Facet,
             [.. rows.Take(MaxRows).Select(row => WithoutTrend(QueueRows.WithAge(row, at))).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
             [.. State.Unknown.Concat(capped).DistinctBy(scope => (scope.System, scope.Region))],
-            [.. State.Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(MaxProblems)],
+            [
+                .. State.Problems.Concat(State.RestingProblems.Take(MaxProblems))
+                    .OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(MaxProblems),
+            ],
             State.Systems,
             Topology)
         {

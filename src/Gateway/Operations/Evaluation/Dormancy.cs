@@ -13,7 +13,7 @@ internal sealed class Dormancy(HealthEvaluation evaluation)
         evaluation.Dormant.Where(each => each.IsQuiet).ToLookup(each => PlaceOf(each.Problem));
 
     private readonly HashSet<(string? Facet, string? Row)> _live =
-        evaluation.Dormant.Count == 0 ? [] : [.. evaluation.Verdicts.Select(verdict => PlaceOf(verdict.Problem))];
+        evaluation.Dormant.Count == 0 ? [] : [.. evaluation.Judged.Select(verdict => PlaceOf(verdict.Problem))];
 
     private readonly Dictionary<string, int> _wouldBeQuiet =
         evaluation.Dormant.Where(each => !each.IsQuiet).CountBy(each => each.Problem.Target.System).ToDictionary();

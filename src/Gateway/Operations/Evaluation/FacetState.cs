@@ -19,6 +19,11 @@ internal sealed record FacetState(
     /// <summary>The topologies that were archived with the members.</summary>
     public IReadOnlyList<Topology>? Topologies { get; init; }
 
+    /// <summary>The firing problems of resting objects, worst first. <see cref="Problems"/> omits them.</summary>
+    public IEnumerable<HealthProblem> RestingProblems { get; init; } = [];
+
+    public FacetRows Parts => FacetRows.Of(Rows);
+
     /// <summary>Identifies a row among those of all regions.</summary>
     /// <remarks>A region's nodes stay together, and partitions follow their topic in the order of their numbers.
     /// Elections follow the logs.</remarks>
@@ -30,6 +35,10 @@ internal sealed record FacetState(
         SystemMember { System: SystemView.Own } => $"{row.System}/{row.Region}\0{row.Name}",
         _ => $"{row.Id}\0{row.Region}",
     };
+
+    /// <summary>Equal for callers that may read the same.</summary>
+    public static string GrantsOf(Rights rights) =>
+        JsonSerializer.Serialize(rights.View.Grants.Select(Rights.Text).Order(StringComparer.Ordinal));
 
     /// <summary>Orders rows by severity. Among equals, a wave of failures comes first, and then the largest.</summary>
     public static long Weight(SystemRow row)
@@ -53,16 +62,22 @@ internal sealed record FacetState(
         var homes = systems.Where(system => system.Name != SystemView.Own).GroupBy(system => (system.Name, system.Address))
             .SelectMany(same => same, (same, system) => (Key: (system.Region, system.Name), Home: same.MinBy(each => unreachable.Contains(each.Region))!))
             .ToDictionary(each => each.Key, each => each.Home.Region);
-        var rows = regions.SelectMany(region => region.Rows).ToLookup(IsShared);
+        // Only conflicts are objects that several regions have.
+        var isCommon = regions[0].Facet == SystemFacets.Conflicts;
+        var rows = regions.SelectMany(region => isCommon ? region.Rows : region.Parts.Others).ToLookup(IsShared);
+        var objects = regions.Where(_ => !isCommon).SelectMany(region => region.Parts.Objects);
         var shared = rows[true].Where(row => !IsSuperseded(row.Region, row.System))
             .Select(row => Home(row.Region, row.System) is var home && home != row.Region ? row with { Region = home } : row)
             .GroupBy(row => (row.Id, row.System == SystemView.Own ? null : row.Region), (_, same) => same.MaxBy(row => RowSeverities.Rank(row.Severity))!);
         return new FacetState(
             regions[0].Facet,
-            [.. rows[false].Concat(shared).OrderBy(KeyOf, StringComparer.Ordinal)],
+            new FacetRows([.. rows[false].Concat(shared).OrderBy(KeyOf, StringComparer.Ordinal)], objects),
             [.. scopes.Select(scope => scope with { Region = Home(scope.Region, scope.System) }).DistinctBy(scope => (scope.System, scope.Region))],
             MergeProblems(regions.SelectMany(region => region.Problems)),
-            [.. systems.Where(system => Home(system.Region, system.Name) == system.Region).OrderBy(system => system.Name != SystemView.Own)]);
+            [.. systems.Where(system => Home(system.Region, system.Name) == system.Region).OrderBy(system => system.Name != SystemView.Own)])
+        {
+            RestingProblems = regions.SelectMany(region => region.RestingProblems),
+        };
 
         static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or { IsRegionLink: true };
         string? Home(string? region, string system) => homes.GetValueOrDefault((region, system), region);
@@ -80,7 +95,7 @@ internal sealed record FacetState(
     /// <summary>Keeps what the caller may read and, unless <paramref name="system"/> is null, what belongs to that system.</summary>
     public FacetState Narrow(Rights rights, string? system = null) => new(
         Facet,
-        [.. Rows.Where(row => (system is null || row.System == system) && rights.Sees(row))],
+        Parts.In(system).Where(GrantsOf(rights), rights.Sees),
         [
             .. Unknown.Where(scope => IsVisible(rights, scope.System) && (system is null || scope.System == system || Hides(scope, system)))
                 .Select(scope => rights.Narrow(scope)),
@@ -88,6 +103,7 @@ internal sealed record FacetState(
         [.. Problems.Where(problem => rights.Sees(problem) && (system is null || problem.Target.System == system))],
         rights.Narrow(Systems, Rows))
     {
+        RestingProblems = system is null or SystemView.Own ? RestingProblems.Where(rights.Sees) : [],
         RecordedAt = RecordedAt,
         Topologies = rights.Reads(AccessAreas.Cluster, null) ? Topologies : null,
     };
@@ -96,7 +112,8 @@ internal sealed record FacetState(
     /// <param name="view">Null selects everything.</param>
     public FacetState Within(ViewScope? view) => view is null ? this : this with
     {
-        Rows = [.. Rows.Where(row => view.Includes(row.System, row is SystemConflict { System: SystemView.Own } ? null : row.Region) && view.Matches(row))],
+        Rows = Parts.Where(view, row => view.Includes(row.System, RegionOf(row)) && view.Matches(row)),
+        RestingProblems = RestingProblems.Where(view.Includes),
         Unknown =
         [
             .. Unknown.Where(scope => view.Includes(scope.System, scope.Region)
@@ -111,7 +128,10 @@ internal sealed record FacetState(
         Rows.Count,
         Rows.Count(row => RowSeverities.IsTroubled(row.Severity)),
         Rows.CountBy(row => row.State).ToDictionary(),
-        [.. Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(SummarizedProblems)],
+        [
+            .. Problems.Concat(RestingProblems.Take(SummarizedProblems))
+                .OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(SummarizedProblems),
+        ],
         [.. Unknown.OrderBy(scope => scope.Reason == UnknownReasons.Partial)],
         Systems)
     {
@@ -129,6 +149,8 @@ internal sealed record FacetState(
         var troubled = elections.Count(row => RowSeverities.IsTroubled(row.Severity));
         return elections.Count == 0 ? null : new(elections.Count, vacant, troubled);
     }
+
+    private static string? RegionOf(SystemRow row) => row is SystemConflict { System: SystemView.Own } ? null : row.Region;
 
     private static bool IsVisible(Rights rights, string system) => system == SystemView.Own || rights.ReadsPartOf(system);
 

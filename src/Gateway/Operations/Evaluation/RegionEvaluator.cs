@@ -18,6 +18,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     /// <summary>The rules run every second. Verdicts of this age no longer show that a row is healthy.</summary>
     private static readonly TimeSpan MaxVerdictAge = TimeSpan.FromSeconds(30);
 
+    private static readonly Memo<string, IReadOnlyList<HealthProblem>> Located = new();
+
     private readonly Dictionary<string, Cached> _cache = SystemFacets.All.ToDictionary(facet => facet, _ => new Cached());
     private volatile Dormancy? _dormancy;
 
@@ -38,20 +40,30 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         }
     }
 
-    /// <summary>The firing problems, without the limit per kind.</summary>
-    public IEnumerable<HealthProblem> Problems => ProblemsWhere(_ => true);
+    /// <summary>The firing problems that do not rest, without the limit per kind.</summary>
+    public IEnumerable<HealthProblem> Problems => ProblemsWhere(health.Latest, _ => true);
+
+    /// <summary>The other firing problems. A list remains the same instance until one of its problems changes.</summary>
+    public IEnumerable<IReadOnlyList<HealthProblem>> RestingProblems =>
+        SystemFacets.All.Select(facet => RestingProblemsOf(health.Latest, facet));
 
     /// <summary>Null if there is only one region.</summary>
     public string? Id => regions.IsOn ? region.Id : null;
 
     /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
     /// <param name="isWatched">Whether a user is waiting. External systems are then polled more often.</param>
-    public async Task<FacetState> ReadAsync(string facet, bool isWatched)
+    /// <param name="system">The only system that the user waits for; null for all.</param>
+    public async Task<FacetState> ReadAsync(string facet, bool isWatched, string? system = null)
     {
         if (isWatched)
         {
-            _ = systems.Find(SystemView.Own)?.LookAsync();
-            await Task.WhenAll(systems.All.Skip(1).Select(watch => watch.LookAsync()));
+            var watched = systems.All.Skip(1).Where(watch => system is null || watch.View.Name == system);
+            if (system is null)
+            {
+                _ = systems.Find(SystemView.Own)?.LookAsync();
+            }
+
+            await Task.WhenAll(watched.Select(watch => watch.LookAsync()));
         }
 
         var cached = _cache[facet];
@@ -75,14 +87,16 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     {
         var watch = readers is [var first, ..] ? systems.Find(first.System) : null;
         var unknown = watch is null ? null : UnknownOf(watch, SystemFacets.Lag);
-        return [.. Evaluate(readers, unknown, VerdictsOf(SystemFacets.Lag), watch?.Picture).Cast<SystemLag>()];
+        return [.. Evaluate(readers, unknown, VerdictsOf(health.Latest, SystemFacets.Lag), watch?.Picture).Cast<SystemLag>()];
     }
 
     private FacetState Evaluate(string facet, Cached cached)
     {
         // In this order: if a replay ends in between, its incomplete verdicts are not taken for current ones.
         var unknown = (own.Unknown ?? Unevaluated()) is { } scope ? scope with { Region = Id } : null;
-        var (verdicts, watches) = (VerdictsOf(facet), systems.All);
+        var latest = health.Latest;
+        var verdicts = VerdictsOf(latest, facet);
+        var watches = systems.All;
 
         // The states of nodes and leaders come from the nodes themselves, and need neither a quorum nor the mirror.
         var isObserved =
@@ -90,7 +104,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         var rows = Evaluate(own.Rows(facet).Select(row => row with { System = SystemView.Own }), isObserved ? null : unknown, verdicts).ToList();
 
         // Objects are replicated state, so they are only the last known ones without a quorum.
-        var objects = cached.Objects.Update(own.Objects(facet), verdicts, Id, isCurrent: unknown is null or { Reason: UnknownReasons.Partial });
+        var isCurrent = unknown is null or { Reason: UnknownReasons.Partial };
+        var objects = cached.Objects.Update(own.Objects(facet), verdicts, latest.Resting.Of(facet), Id, isCurrent);
         var scopes = new List<UnknownScope?> { unknown ?? FailedRule(facet) };
         if (isObserved && unknown?.Reason == UnknownReasons.Stale)
         {
@@ -107,10 +122,16 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
         return new FacetState(
             facet,
-            cached.Join(objects, [.. rows.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)]),
+            new FacetRows([.. rows.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)], [objects]),
             [.. scopes.OfType<UnknownScope>()],
-            [.. ProblemsWhere(problem => (SystemCauses.IsOfServer(problem.Cause) ? SystemFacets.Members : problem.Facet) == facet)],
-            [.. watches.Select(watch => Dormancy.ViewOf(watch.Picture) with { Region = Id })]);
+            [.. ProblemsWhere(latest, problem => FacetOf(problem) == facet)],
+            [.. watches.Select(watch => Dormancy.ViewOf(watch.Picture) with { Region = Id })])
+        {
+            RestingProblems = RestingProblemsOf(latest, facet),
+        };
+
+        static string? FacetOf(HealthProblem problem) =>
+            SystemCauses.IsOfServer(problem.Cause) ? SystemFacets.Members : problem.Facet;
     }
 
     private IEnumerable<SystemRow> Evaluate(
@@ -139,20 +160,34 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         _ => false,
     };
 
-    private IEnumerable<HealthProblem> ProblemsWhere(Func<HealthProblem, bool> selects) =>
-        from verdict in health.Verdicts
-        where verdict.Fires && selects(verdict.Problem)
-        select verdict.Problem.Region == Id ? verdict.Problem : verdict.Problem with { Region = Id };
+    private IEnumerable<HealthProblem> ProblemsWhere(HealthEvaluation latest, Func<HealthProblem, bool> selects) =>
+        latest.Firing().Where(selects).Select(InRegion);
+
+    private IReadOnlyList<HealthProblem> RestingProblemsOf(HealthEvaluation latest, string facet)
+    {
+        var objects = latest.Resting.Of(facet);
+        if (objects.Values.Count == 0)
+        {
+            return [];
+        }
+
+        var firing = objects.Values.SelectMany(each => each.Verdicts).Where(verdict => verdict.Fires);
+        return Located.Of(objects, facet, () => new DeferredList<HealthProblem>(
+            () => HealthJudge.WorstFirst(firing).Select(verdict => InRegion(verdict.Problem))));
+    }
+
+    private HealthProblem InRegion(HealthProblem problem) =>
+        problem.Region == Id ? problem : problem with { Region = Id };
 
     private bool HasQuorum(string id) => regions.Current.Regions.Any(each => each.Id == id && each.Quorum is { Leader: not null });
 
     /// <summary>The firing and pending alerts of a facet by row id, most severe first.</summary>
-    private ILookup<string?, Verdict> VerdictsOf(string facet)
+    private ILookup<string?, Verdict> VerdictsOf(HealthEvaluation latest, string facet)
     {
         var now = time.GetUtcNow();
 
         // A lock with two owners has the same id as its conflict.
-        return health.Verdicts
+        return latest.Judged
             .Where(verdict => verdict.Problem.Facet == facet || SourceOf(verdict) is not null
                 || (facet, verdict.Problem.Kind) is (SystemFacets.Locks, ProblemKinds.SystemConflict))
             .Where(verdict => verdict.Fires || now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
@@ -199,10 +234,6 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
     private sealed class Cached
     {
-        private IReadOnlyList<SystemRow> _objects = [];
-        private List<SystemRow> _others = [];
-        private IReadOnlyList<SystemRow> _joined = [];
-
         public Lock Gate { get; } = new();
 
         public ProjectedRows Objects { get; } = new();
@@ -212,21 +243,5 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         public List<SystemPicture> Pictures { get; set; } = [];
 
         public FacetState? State { get; set; }
-
-        /// <summary>The keys of the cluster's own objects share a prefix, so no other row sorts between them.</summary>
-        /// <returns>The same instance until a row changes.</returns>
-        public IReadOnlyList<SystemRow> Join(IReadOnlyList<SystemRow> objects, List<SystemRow> others)
-        {
-            if (!ReferenceEquals(objects, _objects) || !others.SequenceEqual(_others))
-            {
-                var first = objects is [var row, ..] ? FacetState.KeyOf(row) : "";
-                var before = others.TakeWhile(other => string.CompareOrdinal(FacetState.KeyOf(other), first) < 0).Count();
-                _joined = others.Count == 0 ? objects : [.. others.Take(before), .. objects, .. others.Skip(before)];
-                _objects = objects;
-                _others = others;
-            }
-
-            return _joined;
-        }
     }
 }

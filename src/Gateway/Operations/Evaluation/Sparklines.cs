@@ -1,4 +1,3 @@
-using Quorate.Gateway.Backends.Own;
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment.Queues;
 using Quorate.Server.Platform.Hosting;
@@ -6,14 +5,14 @@ using Quorate.Server.Platform.Metrics;
 
 namespace Quorate.Gateway.Operations.Evaluation;
 
-/// <summary>Adds what only the rows of a response have: the history of a trend, and the age of a queue's oldest message.</summary>
+/// <summary>Adds the history of a trend, which only the rows of a response have.</summary>
 internal sealed class Sparklines(RegionSet regions, RegionServices services, TimeProvider time)
 {
-    public SystemRow Add(SystemRow row) => QueueRows.WithAge(row, time.GetUtcNow()) switch
+    public SystemRow Add(SystemRow row) => row switch
     {
         SystemQueue { Trend: { } trend } queue => queue with { Trend = Add(trend, row) },
         SystemLag { Trend: { } trend } lag => lag with { Trend = Add(trend, row) },
-        var other => other,
+        _ => row,
     };
 
     /// <summary>The rows of a remote region arrive with their history.</summary>

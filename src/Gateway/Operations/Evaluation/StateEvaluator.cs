@@ -11,24 +11,30 @@ internal sealed class StateEvaluator(RegionSet regions, RegionServices services,
     /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
     /// <param name="region">Null for all regions.</param>
     /// <param name="isWatched">Whether a user is waiting. External systems and remote regions are then polled more often.</param>
-    public async Task<FacetState> ReadAsync(string facet, string? region = null, bool isWatched = true) =>
-        Merge(facet, await ReadRegionsAsync(facet, region, isWatched));
+    /// <param name="system">The only system that the user waits for; null for all.</param>
+    public async Task<FacetState> ReadAsync(
+        string facet, string? region = null, bool isWatched = true, string? system = null) =>
+        Merge(facet, await ReadRegionsAsync(facet, region, isWatched, system));
 
     /// <summary>Reads all regions, but lists each region's copy of a document conflict, so that the result can be filtered by region.</summary>
     public async Task<FacetState> ReadWithCopiesAsync(string facet, bool isWatched)
     {
         var parts = await ReadRegionsAsync(facet, region: null, isWatched);
-        var merged = Merge(facet, parts);
-        return facet != SystemFacets.Conflicts ? merged : merged with
+        if (facet != SystemFacets.Conflicts || parts.Length == 1)
         {
-            Rows =
-            [
-                .. parts.SelectMany(part => part.Rows).Where(row => row.System == SystemView.Own), .. merged.Rows.Where(row => row.System != SystemView.Own),
-            ],
+            return Merge(facet, parts);
+        }
+
+        var merged = FacetState.Merge([.. parts.Select(part => part with { Rows = part.Parts.Others })]);
+        var copies = parts.SelectMany(part => part.Parts.Others).Where(row => row.System == SystemView.Own);
+        var attached = merged.Rows.Where(row => row.System != SystemView.Own);
+        return merged with
+        {
+            Rows = new FacetRows([.. copies, .. attached], parts.SelectMany(part => part.Parts.Objects)),
         };
     }
 
-    /// <summary>Returns the firing problems, most severe first.</summary>
+    /// <summary>Returns the firing problems that do not rest, most severe first.</summary>
     /// <param name="region">Null for all regions.</param>
     public async Task<IReadOnlyList<HealthProblem>> ProblemsAsync(string? region = null)
     {
@@ -36,8 +42,13 @@ internal sealed class StateEvaluator(RegionSet regions, RegionServices services,
         return FacetState.MergeProblems(parts.SelectMany(part => part));
     }
 
-    private Task<FacetState[]> ReadRegionsAsync(string facet, string? region, bool isWatched) =>
-        Task.WhenAll(Select(region).Select(id => Local(id)?.ReadAsync(facet, isWatched) ?? remote.ReadAsync(id, facet, isWatched)));
+    /// <inheritdoc cref="RegionEvaluator.RestingProblems"/>
+    public List<IReadOnlyList<HealthProblem>> RestingProblems() =>
+        [.. Select(region: null).SelectMany(id => Local(id)?.RestingProblems ?? [])];
+
+    private Task<FacetState[]> ReadRegionsAsync(string facet, string? region, bool isWatched, string? system = null) =>
+        Task.WhenAll(Select(region).Select(
+            id => Local(id)?.ReadAsync(facet, isWatched, system) ?? remote.ReadAsync(id, facet, isWatched)));
 
     private FacetState Merge(string facet, FacetState[] parts)
     {

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Backends.Own;
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Operations.Views;
 using Quorate.Server.Platform.Hosting;
@@ -14,22 +15,39 @@ internal sealed class ViewReader(
     Sparklines sparklines,
     LockHolders holders,
     RegionSet regions,
-    RegionServices services)
+    RegionServices services,
+    TimeProvider time)
 {
     /// <summary>Returns one page. Call <see cref="LockHolders.Audit"/> for each caller that receives its rows.</summary>
     /// <exception cref="RefusedRequestException">As in <see cref="ReadAsync"/>.</exception>
-    public async Task<Page<TRow>> ListAsync<TRow>(
+    public Task<Page<TRow>> ListAsync<TRow>(
         RowFilter filter, TableQuery<TRow, SystemsTable<TRow>> query, Rights rights, CancellationToken cancel)
+        where TRow : SystemRow => Follow(filter, query, rights)(cancel);
+
+    /// <summary>
+    /// As <see cref="ListAsync"/>, for one caller at a time. It searches and sorts again only after a row has changed.
+    /// </summary>
+    public Func<CancellationToken, Task<Page<TRow>>> Follow<TRow>(
+        RowFilter filter, TableQuery<TRow, SystemsTable<TRow>> query, Rights rights)
         where TRow : SystemRow
     {
-        var state = await ReadAsync(filter, rights, cancel);
-        var listed = filter.CollapsesTopics ? TopicLeaders.Group(state.Rows, filter.ExpandedTopic) : state.Rows;
-        var rows = listed.Where(filter.Includes).Cast<TRow>();
-        var (items, total) = query.Order(query.Read(
-            (_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
-        var page = query.Page.Cut(
-            items, row => state.RecordedAt is null ? (TRow)Complete(row, filter, rights) : row, query.CursorOf);
-        return page with { Total = total, Missing = MissingOf(filter.Region, state.Facet, state.Unknown) };
+        (FacetRows Rows, Page<TRow> Page)? last = null;
+        return async cancel =>
+        {
+            var state = await ReadAsync(filter, rights, cancel);
+            if (last?.Rows.IsSameAs(state.Parts) != true)
+            {
+                last = (state.Parts, Select(state.Rows, filter, query));
+            }
+
+            var page = last.Value.Page with { Missing = MissingOf(filter.Region, state.Facet, state.Unknown) };
+            if (state.RecordedAt is not null)
+            {
+                return page;
+            }
+
+            return page with { Items = [.. page.Items.Select(row => (TRow)Complete(row, filter, rights))] };
+        };
     }
 
     /// <summary>Applies the region, the time, the system, the saved view and the caller's permissions.</summary>
@@ -62,7 +80,7 @@ internal sealed class ViewReader(
 
         Task<FacetState> ReadRegionAsync(string? region, bool isWatched) => filter.At is { } moment
             ? history.ReadAsync(filter.Facet, region, moment, cancel)
-            : evaluator.ReadAsync(filter.Facet, region, isWatched);
+            : evaluator.ReadAsync(filter.Facet, region, isWatched, system);
     }
 
     /// <summary>The regions and systems whose rows are absent, incomplete or only the last known ones.</summary>
@@ -77,6 +95,17 @@ internal sealed class ViewReader(
         return missing.Count > 0 ? missing : null;
     }
 
+    private static Page<TRow> Select<TRow>(
+        IReadOnlyList<SystemRow> all, RowFilter filter, TableQuery<TRow, SystemsTable<TRow>> query)
+        where TRow : SystemRow
+    {
+        var listed = filter.CollapsesTopics ? TopicLeaders.Group(all, filter.ExpandedTopic) : all;
+        var rows = listed.Where(filter.Includes).Cast<TRow>();
+        var (items, total) = query.Order(query.Read(
+            (_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
+        return query.Page.Cut(items, row => row, query.CursorOf) with { Total = total };
+    }
+
     private static bool Has(FacetState state, string? system) =>
         system is null or SystemView.Own || state.Systems.Any(each => each.Name == system);
 
@@ -86,7 +115,7 @@ internal sealed class ViewReader(
         var complete = row switch
         {
             SystemLock held => holders.Reveal(held, rights),
-            SystemQueue queue => WithRecentDepths(queue),
+            SystemQueue queue => QueueRows.WithAge(WithRecentDepths(queue), time.GetUtcNow()),
             _ => row,
         };
         return filter.IsWatched ? sparklines.Add(complete) : complete;

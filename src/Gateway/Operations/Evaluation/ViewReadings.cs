@@ -79,10 +79,15 @@ internal sealed class ViewReadings<TRow>(Action<IEnumerable<SystemRow>, HttpCont
         return new(new RowIdentity(row.Id, row.Region), BitConverter.ToUInt128(hash));
     }
 
-    /// <summary>Removes what advances although the object is idle: the time of its last poll, and a flat history.</summary>
+    /// <summary>Removes what advances although the object is idle: an age, the time of its poll, and a flat history.</summary>
     private static SystemRow WithoutClock(SystemRow row) => row switch
     {
-        SystemQueue queue => queue with { ReadAt = null, Trend = WithoutFlatHistory(queue.Trend), Queue = WithoutFlatHistory(queue.Queue) },
+        SystemQueue queue => queue with
+        {
+            ReadAt = null,
+            Trend = WithoutFlatHistory(queue.Trend),
+            Queue = queue.Queue is { } own ? WithoutFlatHistory(own with { OldestAgeMs = null }) : null,
+        },
         SystemLag lag => lag with { ReadAt = null, Trend = WithoutFlatHistory(lag.Trend) },
         _ => row,
     };
@@ -90,8 +95,8 @@ internal sealed class ViewReadings<TRow>(Action<IEnumerable<SystemRow>, HttpCont
     private static RowTrend? WithoutFlatHistory(RowTrend? trend) =>
         trend?.History is { } history && IsFlat(history.Values) ? trend with { History = null } : trend;
 
-    private static QueueView? WithoutFlatHistory(QueueView? queue) =>
-        queue?.RecentDepths is { } depths && IsFlat(depths) ? queue with { RecentDepths = null } : queue;
+    private static QueueView WithoutFlatHistory(QueueView queue) =>
+        queue.RecentDepths is { } depths && IsFlat(depths) ? queue with { RecentDepths = null } : queue;
 
     private static bool IsFlat<T>(IEnumerable<T> values) => values.Distinct().Count() <= 1;
 

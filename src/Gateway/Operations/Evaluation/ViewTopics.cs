@@ -37,6 +37,11 @@ internal sealed class ViewTopics(
     };
 
     private readonly Lock _gate = new();
+
+    /// <summary>The console needs such subscriptions too, so one account must not use them all.</summary>
+    private readonly AccountShares _shares =
+        new(MaxPolls / AccountShares.CapacityFactor, "different subscriptions to views");
+
     private readonly Dictionary<(string Topic, string Permissions), Poll> _polls = [];
 
     public string Prefix => Topics.SystemRows;
@@ -128,16 +133,11 @@ internal sealed class ViewTopics(
         {
             if (!_polls.TryGetValue(key, out var poll))
             {
-                if (_polls.Count >= MaxPolls)
-                {
-                    throw new RefusedRequestException(new ProblemResult(
-                        ApiProblems.Overloaded, $"This gateway already serves {MaxPolls} different subscriptions to views."));
-                }
-
                 var readings = new ViewReadings<TRow>(holders.Audit);
-                poll = new Poll(key, readings);
+                poll = new Poll(key, readings) { Share = _shares.Take(rights) };
                 _polls[key] = poll;
-                Start(poll, async () => readings.Add(await reader.ListAsync(filter, query, rights, CancellationToken.None)));
+                var read = reader.Follow(filter, query, rights);
+                Start(poll, async () => readings.Add(await read(CancellationToken.None)));
             }
 
             poll.Subscribers++;
@@ -222,6 +222,7 @@ internal sealed class ViewTopics(
             if (_polls.GetValueOrDefault(poll.Key) == poll)
             {
                 _polls.Remove(poll.Key);
+                poll.Share?.Dispose();
             }
         }
     }
@@ -233,6 +234,9 @@ internal sealed class ViewTopics(
         public (string Topic, string Permissions) Key => key;
 
         public int Subscribers { get; set; }
+
+        /// <summary>The account that subscribed first holds it.</summary>
+        public IDisposable? Share { get; init; }
 
         public TaskCompletionSource FirstRead { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -19,6 +19,11 @@ internal sealed class DescribedProblems
             }
         }
 
+        if (_known.Capacity > 4 * Math.Max(_known.Count, 100))
+        {
+            _known.TrimExcess();
+        }
+
         _evaluation++;
     }
 

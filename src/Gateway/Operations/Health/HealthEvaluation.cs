@@ -1,4 +1,5 @@
 using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Resting;
 
 namespace Quorate.Gateway.Operations.Health;
 
@@ -33,10 +34,15 @@ internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, b
     public AlertEnding? Quiet { get; init; }
 }
 
-/// <param name="Verdicts">Most severe first.</param>
+/// <param name="Verdicts">Most severe first. Work that is done in every round reads <see cref="Judged"/> instead.</param>
 internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict> Verdicts)
 {
-    /// <summary>By the name of each enabled rule.</summary>
+    /// <summary>The verdicts that do not rest, most severe first. They include all that have an alert.</summary>
+    public IReadOnlyList<Verdict> Judged { get; init; } = Verdicts;
+
+    public RestingVerdicts Resting { get; init; } = RestingVerdicts.None;
+
+    /// <summary>By the name of each enabled rule. The answers omit the resting objects.</summary>
     public IReadOnlyDictionary<string, RuleAnswer> Answers { get; init; } = new Dictionary<string, RuleAnswer>();
 
     /// <summary>The problems that are dormant, and those that would be in a system without that option.</summary>
@@ -112,6 +118,13 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
 
             // An override of the worse rule is no recovery.
             || (worse.Tolerated.Contains(problem.Subject) && RuleOf(kind, problem)?.Applied is not null)));
+
+    public bool HasSameProblems(HealthEvaluation other) =>
+        Resting == other.Resting && View.IsLoading == other.View.IsLoading && Firing().SequenceEqual(other.Firing());
+
+    /// <summary>The firing problems that do not rest.</summary>
+    public IEnumerable<HealthProblem> Firing() =>
+        Judged.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem);
 
     public AlertEvidence? EvidenceOf(AlertView alert) => Answers.GetValueOrDefault(alert.Rule)?.Facts?.EvidenceOf(alert.Problem);
 

@@ -1,5 +1,7 @@
 using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Resting;
 using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Operations.Health;
 
@@ -36,30 +38,48 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     private readonly WaveReview _waves = new();
     private readonly HighestMeasures _highest = new();
     private readonly DescribedProblems _problems = new();
+    private readonly Dictionary<string, RestingArea> _areas = [];
+    private RestingVerdicts _resting = RestingVerdicts.None;
     private Dictionary<(string Rule, string? Subject), HealthProblem> _undated = [];
     private Dictionary<string, HealthRule> _rules = [];
+
+    /// <summary>Most severe first. The verdicts of one rule stay together, with the highest value first.</summary>
+    public static List<Verdict> WorstFirst(IEnumerable<Verdict> verdicts) =>
+    [
+        .. verdicts.GroupBy(verdict => verdict.Rule)
+            .SelectMany(rule => rule.OrderByDescending(each => each.Problem.Value).ThenBy(each => each.Problem.Since))
+            .OrderBy(verdict => ProblemGrouping.Order(verdict.Problem.Severity)),
+    ];
+
+    /// <summary>Counts the firing problems.</summary>
+    public static List<ProblemCount> CountsOf(IEnumerable<Verdict> verdicts) =>
+    [
+        .. verdicts.Where(verdict => verdict.Fires).CountBy(verdict => (verdict.Problem.Kind, verdict.Problem.Severity))
+            .Select(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Value)),
+    ];
 
     public HealthEvaluation Judge(HealthFacts facts)
     {
         var rules = facts.Rules.Where(rule => rule.Enabled).ToList();
+        facts = Wake(facts, rules);
         var answers = rules.ToDictionary(rule => rule.Name, rule => Ask(rule, facts));
         var open = facts.Open.ToLookup(alert => alert.Rule);
         _waves.BeginEvaluation();
         _problems.BeginEvaluation();
-        var all = rules
-            .SelectMany(rule => VerdictsOf(rule, answers[rule.Name], open[rule.Name], facts)
-                .OrderByDescending(verdict => verdict.Problem.Value).ThenBy(verdict => verdict.Problem.Since))
-            .OrderBy(verdict => ProblemGrouping.Order(verdict.Problem.Severity)).ToList();
-        var verdicts = all.FindAll(verdict => verdict.Quiet is null);
-        RememberStarts(verdicts, answers);
-        var kinds = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem)
-            .GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
-        var counts = kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count()));
-        var view = new ProblemsView(facts.Now, [.. kinds.SelectMany(kind => kind)], counts) { IsLoading = facts.IsLoading };
+        var all = WorstFirst(rules.SelectMany(rule => VerdictsOf(rule, answers[rule.Name], open[rule.Name], facts)));
+        var judged = Settle(all.FindAll(verdict => verdict.Quiet is null), answers);
+        RememberStarts(judged, answers);
+        var verdicts = WithResting(judged, _resting);
+        var view = new ProblemsView(facts.Now, ProblemsOf(verdicts), CountsOf(judged, _resting))
+        {
+            IsLoading = facts.IsLoading,
+        };
         var earlier = _rules;
         _rules = rules.ToDictionary(rule => rule.Name);
         return new(view, verdicts)
         {
+            Judged = judged,
+            Resting = _resting,
             Answers = answers,
             Rules = _rules,
             EarlierRules = earlier,
@@ -69,6 +89,20 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             Dormant = [.. all.Where(verdict => verdict.IdleSince is not null).Select(DormantOf)],
         };
     }
+
+    private static IReadOnlyList<Verdict> WithResting(List<Verdict> judged, RestingVerdicts resting) =>
+        resting.IsEmpty ? judged : new DeferredList<Verdict>(() => WorstFirst(judged.Concat(resting.All)));
+
+    private static DeferredList<HealthProblem> ProblemsOf(IReadOnlyList<Verdict> verdicts) => new(() =>
+        verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem)
+            .GroupBy(problem => (problem.Kind, problem.Severity)).SelectMany(kind => kind));
+
+    private static List<ProblemCount> CountsOf(List<Verdict> judged, RestingVerdicts resting) =>
+    [
+        .. CountsOf(judged).Concat(resting.Counts).GroupBy(count => (count.Kind, count.Severity))
+            .Select(same => same.First() with { Count = same.Sum(count => count.Count) })
+            .OrderBy(count => ProblemGrouping.Order(count.Severity)),
+    ];
 
     private static DormantProblem DormantOf(Verdict verdict) =>
         new(verdict.Rule, verdict.Problem, verdict.IdleSince!.Value, IsQuiet: verdict.Quiet is not null);
@@ -140,6 +174,41 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var problem = alert.Problem with { Region = null, IncidentId = alert.IncidentId };
         var fires = alert.State == AlertStates.Firing;
         return new(rule.Name, problem, fires, IsDated: false) { IsUnknown = true, HasAlert = true };
+    }
+
+    /// <summary>Removes the resting objects from the facts.</summary>
+    private HealthFacts Wake(HealthFacts facts, List<HealthRule> rules)
+    {
+        var available = facts.IsLoading ? [] : facts.Areas.OfType<ObjectFacts>().ToList();
+        foreach (var facet in _areas.Keys.Except(available.Select(area => area.Facet)))
+        {
+            _areas[facet].Clear();
+        }
+
+        return facts with { Areas = [.. facts.Areas.Select(Awake)] };
+
+        AreaFacts Awake(AreaFacts area)
+        {
+            if (facts.IsLoading || area is not ObjectFacts objects)
+            {
+                return area;
+            }
+
+            _areas.TryAdd(objects.Facet, new());
+            return _areas[objects.Facet].Wake(objects, rules.FindAll(rule => rule.Reads == area.GetType()), facts);
+        }
+    }
+
+    /// <returns>The verdicts of the objects that do not rest.</returns>
+    private List<Verdict> Settle(List<Verdict> verdicts, Dictionary<string, RuleAnswer> answers)
+    {
+        foreach (var (facet, area) in _areas)
+        {
+            verdicts = area.Settle(verdicts, answers);
+            _resting = _resting.With(facet, area.Objects);
+        }
+
+        return verdicts;
     }
 
     /// <summary>A delay continues while its rule cannot tell whether the problem persists.</summary>

@@ -43,7 +43,7 @@ internal sealed class HealthMonitor(
     {
         lock (_gate)
         {
-            var before = _latest.View;
+            var before = _latest;
             var now = time.GetUtcNow();
             var wasReplaying = cluster.IsReplaying;
             var mirrorAt = cluster.BehindSince();
@@ -55,11 +55,9 @@ internal sealed class HealthMonitor(
 
             // The mirror can be discarded while it is read.
             _latest = _judge.Judge(facts with { Open = open, IsLoading = wasReplaying || cluster.IsReplaying });
-            var view = _latest.View;
-            if (before.At == ProblemsView.None.At || view.IsLoading != before.IsLoading
-                || !view.Items.SequenceEqual(before.Items) || !view.Counts.SequenceEqual(before.Counts))
+            if (before.View.At == ProblemsView.None.At || !_latest.HasSameProblems(before))
             {
-                feed.Publish(view);
+                feed.Publish(_latest.View);
             }
 
             rules.Cache();

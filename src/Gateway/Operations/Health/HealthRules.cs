@@ -22,6 +22,9 @@ internal abstract record AreaFacts
     /// <summary>The overrides of the evaluated rule. <see cref="RuleAnswer.Of"/> sets them.</summary>
     public IReadOnlyList<AlertOverrideView> Overrides { get; init; } = [];
 
+    /// <summary>These facts with the objects that the round has not judged.</summary>
+    public virtual AreaFacts Whole() => this;
+
     /// <summary>Whether these facts cannot show that a problem has ended.</summary>
     public virtual bool IsUnknown(HealthProblem problem) => false;
 
@@ -97,7 +100,7 @@ internal static class HealthRules
     [
         typeof(ClusterRules), typeof(ConsortiumRules), typeof(QueueRules), typeof(LockRules), typeof(ReplicationRules),
         typeof(ConflictRules), typeof(ApplicationRules), typeof(SystemRules), typeof(JobRules), typeof(GatewayRules),
-        typeof(UpgradeRules), typeof(CustomRules),
+        typeof(ElectionRules), typeof(UpgradeRules), typeof(CustomRules),
     ];
 
     /// <summary>Most severe first.</summary>

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Operations.Alerts;
+using Quorate.Gateway.Operations.Health.Recency;
 using Quorate.Gateway.Operations.Notifications;
 using Quorate.Server.Platform.Hosting;
 
@@ -101,7 +102,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
     private static HashSet<string?> DownIn(RegionAlerts region)
     {
         // Without a quorum, a rule still finds a node that is not running. It cannot confirm any other failure.
-        var found = region.Evaluation.Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem);
+        var found = region.Evaluation.Firing();
         var unconfirmed = region.Alerts.Where(alert => alert is { Fires: true, IsEnding: false })
             .Select(alert => alert.Record.View.Problem)
             .Where(problem => problem.Evidence.Node?.Condition is not (NodeConditions.Down or NodeConditions.NotReachable));
@@ -252,7 +253,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             }
 
             var mayHold = region.Evaluation.IsUnknown(alert.Rule, alert.Problem)
-                || region.Evaluation.Verdicts.Any(
+                || region.Evaluation.Resting.Holds(ProblemKey.Of(alert))
+                || region.Evaluation.Judged.Any(
                     verdict => verdict.Rule == alert.Rule && verdict.Problem.Subject == alert.Problem.Subject);
             var hasSuccessor =
                 region.Alerts.Any(other => other.Fires && Incident.KeyOf(other.Current.Problem) == Incident.KeyOf(alert.Problem));

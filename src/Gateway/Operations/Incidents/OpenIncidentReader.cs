@@ -112,7 +112,7 @@ internal sealed class OpenIncidentReader(
 
     private sealed record RegionState(MonitoredRegion Region)
     {
-        private readonly HashSet<ProblemKey> _found = [.. Region.Health.Verdicts.Select(verdict => verdict.Key)];
+        private readonly HashSet<ProblemKey> _found = [.. Region.Health.Latest.Judged.Select(verdict => verdict.Key)];
 
         public HealthEvaluation Evaluation { get; } = Region.Health.Latest;
 

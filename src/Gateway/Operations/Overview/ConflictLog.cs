@@ -1,12 +1,13 @@
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
+using Quorate.Gateway.Backends.Own;
 using Quorate.Server.Replication.Regions;
 
 namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>What a region's conflict log adds to the evaluated rows, which list only open conflicts.</summary>
 /// <param name="Resolved">The newest conflicts that need no decision.</param>
-internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Open, IReadOnlyList<OverviewRow> Resolved)
+internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Open, IReadOnlyList<SystemConflict> Resolved)
 {
     /// <param name="before">The previous result, which is reused while no conflict was detected, resolved or reopened.</param>
     public static ConflictLog Read(ClusterClient cluster, string? region, ConflictLog? before)
@@ -28,16 +29,11 @@ internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Op
         return new(byStrategy + table.Found(ConflictStrategy.Manual), byStrategy - table.FoundKept);
     }
 
-    private static OverviewRow RowOf(Conflict conflict, DateTimeOffset detectedAt, string? region) => new(
-        conflict.Id,
-        $"{conflict.Collection}/{conflict.Key}",
-        "document",
-        SystemView.Own,
-        region,
-        ConflictViews.Of(conflict.Status),
-        RowSeverities.Healthy,
-        Problem: null,
-        Value: null,
-        string.Join(", ", conflict.Writers),
-        detectedAt);
+    private static SystemConflict RowOf(Conflict conflict, DateTimeOffset detectedAt, string? region) =>
+        ConflictRows.RowOf(conflict, detectedAt) with
+        {
+            Region = region,
+            State = ConflictViews.Of(conflict.Status),
+            Severity = RowSeverities.Healthy,
+        };
 }

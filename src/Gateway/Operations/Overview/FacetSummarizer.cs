@@ -1,4 +1,5 @@
 using Quorate.Gateway.Operations.Evaluation;
+using static Quorate.Common.Figures.RowFigures;
 
 namespace Quorate.Gateway.Operations.Overview;
 
@@ -29,7 +30,7 @@ internal static class FacetSummarizer
         var rows = all.Where(row => row is not SystemLock { Deadlock: not null, Holders: [], Waiters: 0 }).ToList();
         var known = rows.FindAll(row => row.State != SystemStates.Unknown);
         var active = rows.FindAll(row => !row.IsDormant);
-        var worstLag = known.Where(row => !row.IsDormant).Max(ValueOf) ?? 0;
+        var worstLag = known.Where(row => !row.IsDormant).Max(SizeOf) ?? 0;
         var worst = Worst(facet, active, facet == SystemFacets.Members ? ListedNodes : ListedRows);
         var depth = known.OfType<SystemQueue>().Sum(queue => queue.Backlog ?? queue.Depth) ?? 0;
         var queues = known.OfType<SystemQueue>().Where(queue => !queue.IsDormant).ToList();
@@ -47,28 +48,28 @@ internal static class FacetSummarizer
                 SystemFacets.Conflicts => known.Count,
                 SystemFacets.Lag => worstLag,
                 SystemFacets.Queues => depth,
-                _ => known.Sum(ValueOf) ?? 0,
+                _ => known.Sum(SizeOf) ?? 0,
             },
-            [.. worst.Select(RowOf)])
+            [.. worst])
         {
             IsAtLeast = facet == SystemFacets.Lag && IsWorstLagABound(active, worstLag),
             Growth = growth is [] ? null : growth.Sum(),
             Inactive = Math.Max(depth - (queues.Sum(queue => queue.Waiting) ?? 0), 0),
             NotReachable = known.Count(row => row is SystemMember { State: SystemStates.NotReachable }),
-            DeadLetters = known.Sum(DeadLettersOf) ?? 0,
-            DormantDeadLetters = known.Where(HasDormantFailures).Sum(DeadLettersOf) ?? 0,
+            DeadLetters = known.Sum(FailuresOf) ?? 0,
+            DormantDeadLetters = known.Where(HasDormantFailures).Sum(FailuresOf) ?? 0,
             DeadLettersUnavailable = known.Count(row => row is SystemQueue { Jobs.Failed: null }),
             Leadership = known.OfType<SystemLeader>().Aggregate(0, (hash, row) => Hash(hash, row.Leader ?? "")),
         };
     }
 
     /// <summary>Merges the worst rows of several sources.</summary>
-    public static IReadOnlyList<OverviewRow> Worst(string facet, IEnumerable<OverviewRow> rows) =>
+    public static IReadOnlyList<SystemRow> Worst(string facet, IEnumerable<SystemRow> rows) =>
     [
-        .. rows.OrderByDescending(row => Rank(facet, row.Severity, row.Failures))
+        .. rows.OrderByDescending(row => Rank(facet, row.Severity, (row as SystemQueue)?.Failures))
             .ThenBy(row => IsInternal(row.Type, row.Name))
-            .ThenBy(row => row.Type == SystemElection.RowType)
-            .ThenByDescending(row => (facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows),
+            .ThenBy(row => row.IsElection)
+            .ThenByDescending(row => (SizeOf(row), SinceOf(row))).Take(ListedRows),
     ];
 
     /// <summary>The totals omit an unknown row, but its last lag shows that the worst can be greater.</summary>
@@ -82,8 +83,8 @@ internal static class FacetSummarizer
         foreach (var row in rows)
         {
             var rank = Rank(facet, row.Severity, (row as SystemQueue)?.Failures);
-            var detected = ChangedAt(row)?.UtcTicks ?? 0;
-            var key = (rank, !IsInternal(row.Type, row.Name), ValueOf(row) ?? double.MinValue, detected);
+            var detected = row is SystemLock ? 0 : SinceOf(row)?.UtcTicks ?? 0;
+            var key = (rank, !IsInternal(row.Type, row.Name), SizeOf(row) ?? double.MinValue, detected);
             var place = worst.Count;
             while (place > 0 && worst[place - 1].Key.CompareTo(key) < 0)
             {
@@ -106,58 +107,8 @@ internal static class FacetSummarizer
     /// <summary>Kafka and its tools keep their state in topics such as __consumer_offsets and _schemas.</summary>
     private static bool IsInternal(string type, string name) => type == "partition" && name.StartsWith('_');
 
-    private static double? ValueOf(SystemRow row) => row switch
-    {
-        SystemLock held => held.Waiters,
-        SystemQueue queue => queue.Waiting,
-        SystemLag { IsAtLeast: true, BehindSeconds: <= 0 } => null,
-        SystemLag lag => Math.Round(lag.BehindSeconds, 3),
-        _ => null,
-    };
-
-    private static DateTimeOffset? ChangedAt(SystemRow row) => row switch
-    {
-        SystemConflict conflict => conflict.DetectedAt,
-        SystemLeader { IsElection: true } election => election.LastChange?.At,
-        _ => null,
-    };
-
-    private static OverviewRow RowOf(SystemRow row) => new(
-        (row as SystemConflict)?.ConflictId ?? row.Id,
-        row.Name,
-        row.Type,
-        row.System,
-        row.Region,
-        row.State,
-        row.Severity,
-        row.Problems is [var problem, ..] ? problem : null,
-        row is SystemLeader led ? led.Election?.WaitingCount ?? led.InSync.Count : ValueOf(row),
-        row switch
-        {
-            SystemMember member => member.Address,
-            SystemLeader leader => leader.Leader,
-            SystemLock held => JoinedNames.Of(held.Holders),
-            SystemConflict conflict => string.Join(", ", conflict.Claims),
-            SystemLag lag => lag.Reads,
-            _ => null,
-        },
-        row switch
-        {
-            SystemLock { Lock.Holders: [var first, ..] } => first.AcquiredAt,
-            _ => ChangedAt(row),
-        })
-    {
-        Links = (row as SystemMember)?.Links,
-        DeadLetters = DeadLettersOf(row),
-        Failures = (row as SystemQueue)?.Failures,
-        IsAtLeast = row is SystemLag { IsAtLeast: true, BehindSeconds: > 0 } or SystemQueue { IsAtLeast: true },
-        GrowthPerSecond = ((row as SystemQueue)?.Trend ?? (row as SystemLag)?.Trend)?.GrowthPerSecond,
-    };
-
     private static bool HasDormantFailures(SystemRow row) =>
         row.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) == true;
-
-    private static long? DeadLettersOf(SystemRow row) => row is SystemQueue queue ? queue.Queue?.Dead ?? queue.Jobs?.Failed : null;
 
     /// <summary>Unlike <see cref="string.GetHashCode()"/>, the result is the same after a restart.</summary>
     private static int Hash(int seed, string text) => text.Aggregate(unchecked(seed * 31), (hash, letter) => unchecked((hash * 31) + letter));

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Backends.Own;
 using Quorate.Gateway.Operations.Views;
 using Quorate.Server.Platform.Permissions;
 
@@ -39,6 +40,7 @@ internal static class OverviewComposer
         var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));
         var notReachable = (int)(nodes.Sum(each => each.NotReachable) ?? 0);
         var (dead, uncounted) = (queues.Sum(each => each.DeadLetters), (int)(queues.Sum(each => each.DeadLettersUnavailable) ?? 0));
+        var isResolved = conflicts.Worst<SystemConflict>().ToLookup(row => ConflictStatuses.All.Contains(row.State));
         var severities = problems.Select(group => group.Severity).Concat(sources.SelectMany(source => source.Facets.Values, (_, totals) => totals.Severity))
             .Concat(leaders.Elections.Select(totals => totals.Severity));
         return new OverviewView(
@@ -51,13 +53,20 @@ internal static class OverviewComposer
             nodes.Fill(new OverviewTopology(nodes.Total, nodes.Known - down - notReachable, down)
             {
                 NotReachable = notReachable,
+                Rows = nodes.Worst<SystemMember>(),
             }),
             leaders.Fill(new OverviewLeaders(leaders.Total, leaders.Known - leaderless, leaderless, changes)
             {
                 IsAtLeast = trends.HasGap && elected.Contains(null),
                 Elections = leaders.CountElections(),
+                Rows = leaders.Worst<SystemLeader>(),
             }),
-            locks.Fill(new OverviewLocks(locks.Sum(each => each.Known), locks.Sum(each => each.Amount)), trends.Line(each => each.Waiting, Enumerable.Sum)),
+            locks.Fill(
+                new OverviewLocks(locks.Sum(each => each.Known), locks.Sum(each => each.Amount))
+                {
+                    Rows = locks.Worst<SystemLock>(),
+                },
+                trends.Line(each => each.Waiting, Enumerable.Sum)),
             queues.Fill(
                 new OverviewQueues(
                     queues.Sum(each => each.Known),
@@ -65,6 +74,7 @@ internal static class OverviewComposer
                     dead == 0 && uncounted > 0 ? null : dead,
                     queues.IsRestricted ? null : queues.Growth)
                 {
+                    Rows = queues.Worst<SystemQueue>(),
                     DeadLettersUnavailable = uncounted,
                     InactiveDepth = queues.Sum(each => each.Inactive) ?? 0,
                     DormantFailedJobs = queues.Sum(each => each.DormantDeadLetters) ?? 0,
@@ -73,15 +83,21 @@ internal static class OverviewComposer
                 },
                 trends.Line(each => each.Depth, Enumerable.Sum)),
             conflicts.Fill(
-                new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts()),
+                new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts())
+                {
+                    Rows = [.. isResolved[false]],
+                    Resolved = [.. isResolved[true]],
+                },
                 filter.System is null or SystemView.Own ? trends.ConflictBars() : null),
-            lag.Fill(lag.WorstLag(), trends.Line(each => each.Lag, Enumerable.Max, each => each.IsLagAtLeast)))
+            lag.Fill(
+                lag.WorstLag() with { Rows = lag.Worst<SystemLag>() },
+                trends.Line(each => each.Lag, Enumerable.Max, each => each.IsLagAtLeast)))
         {
             Outside = GroupProblems(selected[false]).FindAll(group => group.Severity == ProblemSeverities.Critical),
             IsNew = snapshot.IsNew,
         };
 
-        FacetOfSources Facet(string facet) => new(facet, sources, rights);
+        FacetOfSources Facet(string facet) => new(facet, sources, rights, snapshot.At);
 
         int? ElectionsOf(SourceSummary source)
         {
@@ -135,14 +151,14 @@ internal static class OverviewComposer
             RowSeverities.Worst([nodes.Severity, source.Facets[SystemFacets.Leaders].Severity]),
             nodes.Unknown ?? source.Facets.Values.Select(totals => totals.Unknown).OfType<UnknownScope>().FirstOrDefault(),
             nodes.Known + nodes.UnknownRows,
-            [.. nodes.Rows.OrderBy(node => node.Name, StringComparer.Ordinal)],
+            [.. nodes.Rows.Cast<SystemMember>().OrderBy(node => node.Name, StringComparer.Ordinal)],
             terms)
         {
             WouldBeDormant = source.WouldBeDormant,
         };
     }
 
-    private sealed class FacetOfSources(string facet, List<SourceSummary> sources, Rights rights)
+    private sealed class FacetOfSources(string facet, List<SourceSummary> sources, Rights rights, DateTimeOffset at)
     {
         private readonly List<FacetTotals> _counted =
             [.. Counted(facet, sources).Select(source => source.Facets[facet]), .. ElectionsOf(facet, sources)];
@@ -176,6 +192,13 @@ internal static class OverviewComposer
             return worst.IsUnknown ? new(readers, null) : new(readers, worst.Value) { IsAtLeast = worst.IsAtLeast };
         }
 
+        public List<TRow> Worst<TRow>()
+            where TRow : SystemRow =>
+        [
+            .. FacetSummarizer.Worst(facet, _counted.SelectMany(each => each.Rows))
+                .Select(row => (TRow)QueueRows.WithAge(row, at)),
+        ];
+
         public T Fill<T>(T panel, OverviewTrend? trend = null)
             where T : OverviewPanel => (T)((OverviewPanel)panel with
             {
@@ -189,7 +212,6 @@ internal static class OverviewComposer
                         .Where(scope => scope.Reason != UnknownReasons.NoQuorum || facet is not (SystemFacets.Members or SystemFacets.Leaders)),
                 ],
                 IsRestricted = IsRestricted,
-                Rows = FacetSummarizer.Worst(facet, _counted.SelectMany(each => each.Rows)),
                 Trend = IsRestricted ? null : trend,
             });
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Nodes;
 using Quorate.Gateway.Operations.Archive;
 using Quorate.Gateway.Operations.Evaluation;
 using Quorate.Gateway.Operations.History;
@@ -77,7 +78,13 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
             return null;
         }
 
-        var stored = record.Read<OverviewSnapshot>();
+        var json = record.Read<JsonObject>();
+        var stored = ArchivedOverview.Unpack(json);
+        if (!ArchivedOverview.HasWholeRows(json))
+        {
+            stored = await WithWholeRowsAsync(stored, at, cancel);
+        }
+
         var sources = stored.Sources.Select(each => rows.HidesHolders(each.System, each.Region) ? each.WithoutHolders() : each);
         var snapshot = stored with { Sources = [.. sources] };
         var recordings = await ReadRecordingsAsync(snapshot.At.AddMilliseconds(1), cancel);
@@ -95,6 +102,31 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
 
     private static IEnumerable<(string?, string, string?)> ObjectsOf(OverviewSnapshot snapshot) =>
         snapshot.Problems.Select(each => (each.Problem.Region, each.Problem.Kind, each.Problem.Subject));
+
+    /// <summary>Takes the rows from the lists that were archived with the snapshot, as far as those are retained.</summary>
+    private async Task<OverviewSnapshot> WithWholeRowsAsync(
+        OverviewSnapshot snapshot, DateTimeOffset at, CancellationToken cancel)
+    {
+        List<SystemRow> archived = [];
+        foreach (var facet in SystemFacets.All)
+        {
+            try
+            {
+                archived.AddRange((await rows.ReadAsync(facet, region: null, at, cancel)).Rows);
+            }
+            catch (RefusedRequestException)
+            {
+                // The snapshot keeps the figures that it has.
+            }
+        }
+
+        var whole = archived.ToLookup(KeyOf);
+        var sources = snapshot.Sources.Select(
+            source => source.WithRows((_, listed) => listed.Select(row => whole[KeyOf(row)].FirstOrDefault() ?? row)));
+        return snapshot with { Sources = [.. sources] };
+
+        static (Type, string, string?, string) KeyOf(SystemRow row) => (row.GetType(), row.Id, row.Region, row.State);
+    }
 
     /// <returns>The samples of each gateway.</returns>
     private async Task<List<IEnumerable<OverviewSample>>> ReadRecordingsAsync(
@@ -146,7 +178,7 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
         finally
         {
             intake.Add(
-                RecordRow.Of(RecordKinds.Overview, regions.First.Id, snapshot.At, gateway.Value, snapshot.Compact()),
+                RecordRow.Of(RecordKinds.Overview, regions.First.Id, snapshot.At, gateway.Value, ArchivedOverview.Pack(snapshot)),
                 RecordRow.Of(RecordKinds.OverviewSamples, regions.First.Id, snapshot.At, gateway.Value, samples));
         }
     }

@@ -30,7 +30,7 @@ internal sealed partial class OverviewMonitor(
 
     private static readonly TimeSpan WatchedInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(10);
-    private static readonly string[] Followed = [Topics.Locks, Topics.Queues, Topics.Conflicts, Topics.Leaders, Topics.Problems];
+    private static readonly string[] Followed = [Topics.Locks, Topics.Leaders, Topics.Problems];
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private readonly Lock _gate = new();
@@ -38,6 +38,7 @@ internal sealed partial class OverviewMonitor(
     private Task _reading = Task.CompletedTask;
     private ConflictLog[] _conflictLogs = [];
     private long? _readAt;
+    private long _objectChanges;
     private volatile VersionedReading _current = new(0, OverviewReading.Pending(IdsOf(regions), time.GetUtcNow()));
 
     /// <summary>Called after each reading. An event would copy all handlers whenever one is removed.</summary>
@@ -62,6 +63,11 @@ internal sealed partial class OverviewMonitor(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        foreach (var region in regions.Served)
+        {
+            region.Cluster.Changed += NoteChange;
+        }
+
         for (var waited = TimeSpan.Zero; waited < FirstElection && Leaders().Contains(null); waited += Tick)
         {
             await Task.Delay(Tick, time, stoppingToken);
@@ -132,8 +138,16 @@ internal sealed partial class OverviewMonitor(
     private List<string?> Leaders() => [.. regions.Served.Select(region => services.Of(region).GetRequiredService<ITopologySource>().Current.Leader)];
 
     /// <summary>Grows with every change to what the panels show of the regions in this process.</summary>
-    private long Version() =>
-        regions.Served.Select(region => services.Of(region).GetRequiredService<ChangeFeed>()).Sum(feed => Followed.Sum(topic => feed.Find(topic)!.Version));
+    private long Version() => Interlocked.Read(ref _objectChanges)
+        + regions.Served.Select(region => services.Of(region).GetRequiredService<ChangeFeed>()).Sum(feed => Followed.Sum(topic => feed.Find(topic)!.Version));
+
+    private void NoteChange(MirrorChange change)
+    {
+        if (!_viewers.IsEmpty && change.Events.Any(each => each is StateEvent.QueueChanged or StateEvent.ConflictChanged))
+        {
+            Interlocked.Increment(ref _objectChanges);
+        }
+    }
 
     private Task RefreshAsync(TimeSpan maxAge, bool isWatched)
     {
@@ -165,6 +179,7 @@ internal sealed partial class OverviewMonitor(
         var reading = new OverviewReading(time.GetUtcNow(), IdsOf(regions), facets, await problems, _conflictLogs, hasData)
         {
             Elections = [.. elections.OfType<LeaderChanges>()],
+            RestingProblems = evaluator.RestingProblems(),
         };
         reading.History = history.Add(reading.SnapshotFor(Rights.All));
         _current = new(Math.Max(_current.Version + 1, reading.At.ToUnixTimeMilliseconds()), reading);

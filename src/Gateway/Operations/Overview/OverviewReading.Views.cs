@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Quorate.Gateway.Operations.Views;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Operations.Overview;
@@ -18,9 +19,15 @@ internal sealed partial class OverviewReading
         var narrowed = new OverviewReading(
             at,
             regions,
-            [.. facets.Select(facet => facet with { Rows = [.. facet.Rows.Where(view.Matches)], Problems = [.. facet.Problems.Where(view.Includes)] })],
-            problems,
-            [.. conflictLogs.Select(log => log with { Resolved = [.. log.Resolved.Where(row => view.Matches(SystemFacets.Conflicts, row))] })],
+            [
+                .. facets.Select(facet => facet with
+                {
+                    Rows = facet.Parts.Where((view, nameof(view.Matches)), view.Matches),
+                    Problems = [.. facet.Problems.Where(view.Includes)],
+                }),
+            ],
+            new DeferredList<HealthProblem>(() => problems.Concat(RestingProblems.SelectMany(resting => resting))),
+            [.. conflictLogs.Select(log => log with { Resolved = [.. log.Resolved.Where(view.Matches)] })],
             hasData: true)
         {
             Elections = Elections,

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Quorate.Gateway.Operations.Evaluation;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Operations.Overview;
@@ -15,6 +16,8 @@ internal sealed partial class OverviewReading(
     IReadOnlyList<ConflictLog> conflictLogs,
     bool hasData)
 {
+    private static readonly Memo<string, List<CountedProblem>> Counted = new();
+
     private readonly ConcurrentDictionary<string, Lazy<OverviewSnapshot>> _snapshots = new();
     private readonly ConcurrentDictionary<(string Rights, OverviewFilter Filter), Lazy<OverviewView>> _views = new();
 
@@ -26,6 +29,9 @@ internal sealed partial class OverviewReading(
     /// <inheritdoc cref="OverviewSnapshot.Elections"/>
     public IReadOnlyList<LeaderChanges> Elections { get; init; } = [];
 
+    /// <inheritdoc cref="RegionEvaluator.RestingProblems"/>
+    public IReadOnlyList<IReadOnlyList<HealthProblem>> RestingProblems { get; init; } = [];
+
     /// <summary>The reading before the first evaluation, in which every region is unknown.</summary>
     public static OverviewReading Pending(IReadOnlyList<string?> regions, DateTimeOffset at)
     {
@@ -33,12 +39,10 @@ internal sealed partial class OverviewReading(
         return new(at, regions, [.. SystemFacets.All.Select(facet => new FacetState(facet, [], unknown, [], []))], [], [], hasData: true);
     }
 
-    public OverviewSnapshot SnapshotFor(Rights rights) => _snapshots.GetOrAdd(KeyOf(rights), _ => new(() => Summarize(rights))).Value;
+    public OverviewSnapshot SnapshotFor(Rights rights) => _snapshots.GetOrAdd(FacetState.GrantsOf(rights), _ => new(() => Summarize(rights))).Value;
 
     public OverviewView ViewFor(Rights rights, OverviewFilter filter) =>
-        _views.GetOrAdd((KeyOf(rights), filter), _ => new(() => OverviewComposer.Compose(SnapshotFor(rights), History, filter, rights))).Value;
-
-    private static string KeyOf(Rights rights) => JsonSerializer.Serialize(rights.View.Grants.Select(Rights.Text).Order(StringComparer.Ordinal));
+        _views.GetOrAdd((FacetState.GrantsOf(rights), filter), _ => new(() => OverviewComposer.Compose(SnapshotFor(rights), History, filter, rights))).Value;
 
     /// <summary>An unreachable region also hides the external systems that it monitors.</summary>
     private static UnknownScope? UnknownOf(FacetState facet, SourceSummary source) =>
@@ -55,8 +59,9 @@ internal sealed partial class OverviewReading(
             {
                 WouldBeDormant = system.WouldBeDormant,
             }));
-        var key = KeyOf(rights);
-        var rows = facets.ToDictionary(facet => facet.Facet, facet => RowTotals.Of(facet, rights, key));
+        var key = FacetState.GrantsOf(rights);
+        var rows = facets.ToDictionary(
+            facet => facet.Facet, facet => new RowTotals(facet.Facet, facet.Parts.Where(key, rights.Sees)));
         var firing = facets.ToDictionary(
             facet => facet.Facet, facet => facet.Problems.Where(each => rights.Sees(each)).ToLookup(each => each.Target.System));
         var isEmpty = !hasData && external.Count == 0 && facets.All(facet => facet.Unknown.Count == 0)
@@ -74,12 +79,18 @@ internal sealed partial class OverviewReading(
                            each, source, rows[each.Facet], firing[each.Facet][source.System], rights)),
                    },
             ],
-            [.. problems.Select(problem => new CountedProblem(problem)).Where(problem => problem.IsVisibleTo(rights))])
+            new DeferredList<CountedProblem>(() => Visible(problems).Concat(RestingProblems.SelectMany(Compacted))))
         {
             Elections = Elections,
             IsNew = !hasData && facets.All(facet => facet.Unknown.All(scope => scope.System != SystemView.Own))
-                && !facets.Any(facet => facet.Facet == SystemFacets.Queues && facet.Rows.Any(row => row.System == SystemView.Own)),
+                && !facets.Any(facet => facet.Facet == SystemFacets.Queues && facet.Parts.In(SystemView.Own).Count > 0),
         };
+
+        IEnumerable<CountedProblem> Visible(IEnumerable<HealthProblem> all) =>
+            all.Select(problem => new CountedProblem(problem)).Where(problem => problem.IsVisibleTo(rights));
+
+        List<CountedProblem> Compacted(IReadOnlyList<HealthProblem> resting) =>
+            resting.Count == 0 ? [] : Counted.Of(resting, key, () => CountedProblem.Compact(Visible(resting)));
     }
 
     private FacetTotals Total(FacetState facet, SourceSummary source, RowTotals rows, IEnumerable<HealthProblem> firing, Rights rights)

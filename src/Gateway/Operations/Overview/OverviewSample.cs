@@ -25,7 +25,7 @@ internal sealed record SourceSample(
     {
         var lag = source.Facets[SystemFacets.Lag].WorstLag();
         var leaders = source.Facets[SystemFacets.Leaders];
-        var leader = leaders is { Known: 1, UnknownRows: 0, Rows: [var only] } ? only.Detail : null;
+        var leader = leaders is { Known: 1, UnknownRows: 0, Rows: [SystemLeader only] } ? only.Leader : null;
         var areLeadersKnown = leaders.HasFigures() && leaders is not { Known: 0, UnknownRows: > 0 };
         return new(
             source.System,

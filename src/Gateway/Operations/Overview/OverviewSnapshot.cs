@@ -2,7 +2,10 @@ using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Operations.Overview;
 
-/// <summary>The totals and worst rows of every source at one time. The archive stores it as JSON, so members can be added but not renamed.</summary>
+/// <summary>
+/// The totals and worst rows of every source at one time. <see cref="ArchivedOverview"/> stores it as JSON, so members
+/// can be added but not renamed.
+/// </summary>
 internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOnlyList<SourceSummary> Sources, IReadOnlyList<CountedProblem> Problems)
 {
     /// <summary>See <see cref="OverviewView.IsNew"/>.</summary>
@@ -12,15 +15,7 @@ internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOn
     public IReadOnlyList<LeaderChanges> Elections { get; init; } = [];
 
     /// <summary>Returns a snapshot of bounded size: problems beyond the worst of their kind are only counted.</summary>
-    public OverviewSnapshot Compact() => this with
-    {
-        Problems =
-        [
-            .. Problems.Select(each => each.Problem)
-                .GroupBy(problem => (problem.Region, problem.Target.System, ProblemGrouping.KeyOf(problem)))
-                .SelectMany(same => Compact([.. same.OrderByDescending(problem => problem.Value)])),
-        ],
-    };
+    public OverviewSnapshot Compact() => this with { Problems = CountedProblem.Compact(Problems) };
 
     /// <summary>Removes what the caller may not read from an archived snapshot. Totals cannot be narrowed afterwards, so they become unknown.</summary>
     public OverviewSnapshot Redact(Rights rights) => this with
@@ -56,30 +51,41 @@ internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOn
                     .Where(row => row.System == SystemView.Own && SourceSummary.AreaOf(facet) is { } area && rights.Reads(area, row.Name)),
             ],
         };
-
-    private static IEnumerable<CountedProblem> Compact(List<HealthProblem> same)
-    {
-        var worst = same.Take(OverviewComposer.ListedProblems).ToList();
-        var newest = ProblemRecency.Newest(same).Except(worst);
-        var listed = worst.Concat(newest).Select(problem => new CountedProblem(problem)).ToList();
-        if (same.Count > listed.Count)
-        {
-            listed.Add(new(ProblemScope.Placeholder(same[^1]) with { Since = same.Min(problem => problem.Since) }, same.Count - listed.Count));
-        }
-
-        return listed;
-    }
 }
 
 /// <param name="Count">The number of problems that this one represents.</param>
 internal sealed record CountedProblem(HealthProblem Problem, int Count = 1)
 {
+    /// <summary>Keeps the worst and the newest problems of each kind, and only counts the others.</summary>
+    public static List<CountedProblem> Compact(IEnumerable<CountedProblem> problems) =>
+    [
+        .. problems
+            .GroupBy(each => (each.Problem.Region, each.Problem.Target.System, ProblemGrouping.KeyOf(each.Problem)))
+            .SelectMany(alike => CompactAlike([.. alike.OrderByDescending(each => each.Problem.Value)])),
+    ];
+
     /// <summary>A placeholder keeps the subject of one object, but counts others. A caller with a part of the system must not see it.</summary>
     public bool IsVisibleTo(Rights rights)
     {
         var isPlaceholder = Count > 1 || Problem is { Value: null, Kind: not ProblemKinds.SystemConflict };
         var system = isPlaceholder ? Problem.Target.System : SystemView.Own;
         return rights.Sees(Problem) && (system == SystemView.Own || rights.ReadsAllOf(system));
+    }
+
+    private static List<CountedProblem> CompactAlike(List<CountedProblem> alike)
+    {
+        var same = alike.FindAll(each => each.Count == 1).ConvertAll(each => each.Problem);
+        var worst = same.Take(OverviewComposer.ListedProblems).ToList();
+        var newest = same.Count == 0 ? [] : ProblemRecency.Newest(same).Except(worst);
+        var listed = worst.Concat(newest).Select(problem => new CountedProblem(problem)).ToList();
+        var unlisted = alike.Sum(each => each.Count) - listed.Count;
+        if (unlisted > 0)
+        {
+            var since = alike.Min(each => each.Problem.Since);
+            listed.Add(new(ProblemScope.Placeholder(alike[^1].Problem) with { Since = since }, unlisted));
+        }
+
+        return listed;
     }
 }
 
@@ -108,14 +114,22 @@ internal sealed record SourceSummary(string System, string? Region, string Kind,
         ? AreaOf(facet) is { } area && rights.PartsOf(area, AccessLevels.Read).Count > 0
         : facet != SystemFacets.Members && rights.ReadsPartOf(System));
 
-    /// <summary>The detail of a lock's row names its holders.</summary>
-    public SourceSummary WithoutHolders()
+    public SourceSummary WithoutHolders() => WithRows((_, rows) => rows.Select(PayloadViews.Hide));
+
+    /// <param name="replace">Takes a facet and its worst rows, among which are the elections.</param>
+    public SourceSummary WithRows(Func<string, IEnumerable<SystemRow>, IEnumerable<SystemRow>> replace)
     {
-        var locks = Facets[SystemFacets.Locks];
-        var rows = locks.Rows.Select(row => row.Detail is null ? row : row with { Detail = PayloadPolicies.Placeholder });
-        var facets = Facets.ToDictionary();
-        facets[SystemFacets.Locks] = locks with { Rows = [.. rows] };
-        return this with { Facets = facets };
+        return this with { Facets = Facets.ToDictionary(facet => facet.Key, facet => Replace(facet.Key, facet.Value)) };
+
+        FacetTotals Replace(string facet, FacetTotals totals)
+        {
+            var rows = replace(facet, totals.Rows.Concat(totals.Elections?.Rows ?? [])).ToLookup(row => row.IsElection);
+            return totals with
+            {
+                Rows = [.. rows[false]],
+                Elections = totals.Elections is null ? null : totals.Elections with { Rows = [.. rows[true]] },
+            };
+        }
     }
 
     /// <summary>Removes the count and replaces the causes of unknown states that the caller may not read.</summary>
@@ -132,7 +146,8 @@ internal sealed record SourceSummary(string System, string? Region, string Kind,
 /// <param name="Amount">Nodes that are down, leaderless partitions, lock waiters, queue depth, open conflicts, or the worst lag in seconds.</param>
 /// <param name="Rows">The worst rows, worst first.</param>
 internal sealed record FacetTotals(
-    UnknownScope? Unknown, string Severity, int Known, int UnknownRows, int Unhealthy, double Amount, IReadOnlyList<OverviewRow> Rows)
+    UnknownScope? Unknown, string Severity, int Known, int UnknownRows, int Unhealthy, double Amount,
+    IReadOnlyList<SystemRow> Rows)
 {
     /// <summary>Replaces the totals that a caller may not read.</summary>
     public static readonly FacetTotals Hidden = new(null, RowSeverities.Healthy, 0, 0, 0, 0, []) { IsHidden = true };

@@ -1,54 +1,36 @@
-using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Quorate.Gateway.Operations.Evaluation;
-using Quorate.Server.Platform.Permissions;
+using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Operations.Overview;
 
-/// <summary>
-/// The totals of the rows that a caller may read in one facet. Readings share them until the evaluator returns another list.
-/// </summary>
-internal sealed class RowTotals
+/// <summary>Counts the rows of one facet by source. The totals of a cluster's objects are kept until one changes.</summary>
+internal sealed class RowTotals(string facet, FacetRows rows)
 {
-    private static readonly ConditionalWeakTable<IReadOnlyList<SystemRow>, ConcurrentDictionary<(string Facet, string Rights), RowTotals>> Known = [];
+    private static readonly Memo<(string System, UnknownScope? Unknown), FacetTotals> OfObjects = new();
 
-    private readonly ConcurrentDictionary<(string System, string? Region), FacetTotals> _totals = new();
-    private readonly ILookup<(string System, string? Region), SystemRow> _rows;
-    private readonly string _facet;
+    private readonly ILookup<(string System, string? Region), SystemRow> _others =
+        rows.Others.ToLookup(row => (row.System, row.Region));
 
-    private RowTotals(FacetState facet, Rights rights)
-    {
-        _facet = facet.Facet;
-        _rows = facet.Rows.Where(row => rights.Sees(row)).ToLookup(row => (row.System, row.Region));
-    }
-
-    public bool HasElections => _rows.Any(source => source.Any(row => row.IsElection));
-
-    /// <param name="key">Equal for equal rights.</param>
-    public static RowTotals Of(FacetState facet, Rights rights, string key)
-    {
-        // All empty lists can be one instance, which is never collected.
-        if (facet.Rows.Count == 0)
-        {
-            return new(facet, rights);
-        }
-
-        return Known.GetOrCreateValue(facet.Rows).GetOrAdd((facet.Facet, key), _ => new(facet, rights));
-    }
+    public bool HasElections => facet == SystemFacets.Leaders
+        && (rows.Objects.Count > 0 || rows.Others.Any(row => row.IsElection));
 
     public FacetTotals Of(SourceSummary source, UnknownScope? unknown)
     {
-        var key = (source.System, source.Region);
-        if (_totals.TryGetValue(key, out var totals) && totals.Unknown == unknown)
+        var totals = Count(_others[(source.System, source.Region)], unknown);
+        var objects = rows.Objects.FirstOrDefault(each => (each[0].System, each[0].Region) == (source.System, source.Region));
+        if (objects is null)
         {
             return totals;
         }
 
-        totals = FacetSummarizer.Summarize(_facet, _rows[key].Where(row => !row.IsElection), unknown) with
-        {
-            Elections = FacetSummarizer.SummarizeElections(_rows[key], unknown),
-        };
-        _totals[key] = totals;
-        return totals;
+        // Only the leaders have both kinds of rows: a cluster's log, and its elections.
+        var kept = OfObjects.Of(objects, (source.System, unknown), () => Count(objects, unknown));
+        return facet == SystemFacets.Leaders ? totals with { Elections = kept.Elections } : kept;
     }
+
+    private FacetTotals Count(IEnumerable<SystemRow> counted, UnknownScope? unknown) =>
+        FacetSummarizer.Summarize(facet, counted.Where(row => !row.IsElection), unknown) with
+        {
+            Elections = FacetSummarizer.SummarizeElections(counted, unknown),
+        };
 }

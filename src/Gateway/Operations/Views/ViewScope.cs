@@ -35,24 +35,11 @@ internal sealed class ViewScope(SavedView definition)
     public bool Lists(AlertView alert) => alert is { State: not AlertStates.Resolved, Problem.Severity: ProblemSeverities.Critical } || Includes(alert.Problem);
 
     /// <summary>Applies only the prefixes.</summary>
-    public bool Matches(SystemRow row)
+    public bool Matches(SystemRow row) => !HasPrefixes || row switch
     {
-        if (row.IsElection)
-        {
-            return !HasPrefixes || Matches(row.Name);
-        }
-
-        return Matches(SystemFacets.Of(row.GetType()), row.System, row.Name, (row as SystemLag)?.Reads);
-    }
-
-    /// <inheritdoc cref="Matches(SystemRow)"/>
-    public bool Matches(string facet, OverviewRow row) => Matches(facet, row.System, row.Name, row.Detail);
-
-    private bool Matches(string facet, string system, string name, string? reads) => !HasPrefixes || facet switch
-    {
-        SystemFacets.Locks or SystemFacets.Queues => Matches(name),
-        SystemFacets.Conflicts => system != SystemView.Own || Matches(name),
-        SystemFacets.Lag => system == SystemView.Own || Matches(name) || Matches(reads),
+        SystemLock or SystemQueue or { IsElection: true } => Matches(row.Name),
+        SystemConflict => row.System != SystemView.Own || Matches(row.Name),
+        SystemLag lag => row.System == SystemView.Own || Matches(row.Name) || Matches(lag.Reads),
         _ => true,
     };
 

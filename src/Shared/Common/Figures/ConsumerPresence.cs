@@ -4,7 +4,7 @@ namespace Quorate.Common.Figures;
 internal static class ConsumerPresence
 {
     /// <summary>An occasional consumer has nothing in flight most of the time.</summary>
-    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
 
     /// <summary>A consumer that holds or awaits a message is active now, however long ago it sent a request.</summary>
     public static DateTimeOffset? ActiveAt(long inFlight, long waiting, DateTimeOffset? last, DateTimeOffset now) =>

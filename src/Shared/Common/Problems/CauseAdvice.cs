@@ -30,7 +30,7 @@ internal static class CauseAdvice
             + "network from the gateway to their advertised listeners.",
         [SystemCauses.RecordsLost] = "Start or add consumers, raise the retention or MAXLEN, and restore the lost records from their source.",
         [HealthProblems.FailingJobs] = "Inspect the errors, and fix their cause. The library retries the jobs by itself.",
-        [HealthProblems.RateLimited] = "Raise the rate limit, or add fewer jobs. If the workers set the limit after errors "
+        [SystemCauses.RateLimited] = "Raise the rate limit, or add fewer jobs. If the workers set the limit after errors "
             + "of another service, check that service.",
     };
 

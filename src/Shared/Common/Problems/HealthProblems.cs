@@ -6,7 +6,7 @@ namespace Quorate.Common.Problems;
 internal static class HealthProblems
 {
     /// <summary>The causes that only the evidence of a job queue names. They have advice and translations.</summary>
-    public const string FailingJobs = "failing_jobs", RateLimited = SystemCauses.RateLimited;
+    public const string FailingJobs = "failing_jobs";
 
     extension(HealthProblem problem)
     {
@@ -33,7 +33,7 @@ internal static class HealthProblems
         public string? SpecificCause => problem.Evidence.Jobs switch
         {
             { FailingState: not null } => FailingJobs,
-            { Obstacle: JobObstacles.RateLimited } => RateLimited,
+            { Obstacle: JobObstacles.RateLimited } => SystemCauses.RateLimited,
             _ => problem.Cause,
         };
     }

@@ -120,25 +120,18 @@ internal static class StateWords
         _ => Of("RowProblem", problem.Kind),
     };
 
-    public static string Of(SystemRow row) =>
-        Of(row.State, row.Type, row is SystemLock, row is SystemQueue, row.Problems is [var first, ..] ? first : null);
-
-    /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
-    public static string Of(string facet, OverviewRow row) =>
-        Of(row.State, row.Type, facet == SystemFacets.Locks, facet == SystemFacets.Queues, row.Problem);
-
     /// <summary>Names a row's state. An alert is named after its problem. No figure of the row affects the word.</summary>
-    private static string Of(string state, string type, bool isLock, bool isQueue, string? problem) => (state, problem) switch
+    public static string Of(SystemRow row) => (row.State, row.Problems) switch
     {
-        (SystemStates.Alerting or SystemStates.Pending, ProblemKinds.ReaderBehind) when isQueue =>
+        (SystemStates.Alerting or SystemStates.Pending, [ProblemKinds.ReaderBehind, ..]) when row is SystemQueue =>
             Of("RowProblem", ProblemKinds.QueueBehind),
-        (SystemStates.Alerting or SystemStates.Pending, not null) => Of("RowProblem", problem),
-        (SystemStates.Ok, _) when isLock => Of("Row", "held"),
-        (SystemStates.Ok, _) when type is ConsortiumRowNames.Consensus or ConsortiumRowNames.Member =>
+        (SystemStates.Alerting or SystemStates.Pending, [var problem, ..]) => Of("RowProblem", problem),
+        (SystemStates.Ok, _) when row is SystemLock => Of("Row", "held"),
+        (SystemStates.Ok, _) when row.Type is ConsortiumRowNames.Consensus or ConsortiumRowNames.Member =>
             Of("Standing", MemberStandings.Voting),
-        (SystemStates.UnderReplicated or SystemStates.Leaderless, _) when type == ConsortiumRowNames.Consensus =>
-            Of("ConsensusState", state),
-        _ => Of("SystemState", state),
+        (SystemStates.UnderReplicated or SystemStates.Leaderless, _) when row.Type == ConsortiumRowNames.Consensus =>
+            Of("ConsensusState", row.State),
+        _ => Of("SystemState", row.State),
     };
 
     private static StateWord Is(string word, params string[] keys) => new(word, WordForm.Is, keys);

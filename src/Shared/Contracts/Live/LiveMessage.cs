@@ -5,7 +5,7 @@ namespace Quorate.Contracts;
 
 /// <summary>One message of the live feed.</summary>
 /// <param name="Topic">The topic as named in the subscription.</param>
-/// <param name="Version">Position in the topic's history; pass the last one seen to resume. For <c>locks</c>, <c>queues</c> and <c>kv</c> it is a log index.</param>
+/// <param name="Version">Position in the topic's history; pass the last one seen to resume. For <c>locks</c> and <c>kv</c> it is a log index.</param>
 /// <param name="Kind">One of <see cref="LiveKinds"/>.</param>
 /// <param name="Payload">The content. Its type depends on the topic, except in <c>missed</c> messages.</param>
 public sealed record LiveMessage(string Topic, long Version, string Kind, DateTimeOffset At, JsonElement Payload)
@@ -65,9 +65,6 @@ public static class Topics
     /// <summary><see cref="LocksPayload"/>.</summary>
     public const string Locks = "locks";
 
-    /// <summary><see cref="QueuesPayload"/>.</summary>
-    public const string Queues = "queues";
-
     /// <summary><see cref="KvPayload"/>.</summary>
     public const string Kv = "kv";
 
@@ -91,9 +88,6 @@ public static class Topics
 
     /// <summary><see cref="LagPayload"/>: how far followers are, the last five minutes, then one sample a second.</summary>
     public const string Lag = "lag";
-
-    /// <summary><see cref="ConflictsPayload"/>: the conflicts of the gateway's own region.</summary>
-    public const string Conflicts = "conflicts";
 
     /// <summary><see cref="BlobStatus"/>, whole in snapshot and delta.</summary>
     public const string Blobs = "blobs";
@@ -136,7 +130,7 @@ public static class Topics
     public const string Bus = "events:";
 
     public static readonly IReadOnlyList<string> All =
-        [Topology, Leaders, Locks, Queues, Kv, Cache, Elections, Workflows, Proposals, Conflicts, Lag, Blobs, Problems, Systems, Metrics, Events];
+        [Topology, Leaders, Locks, Kv, Cache, Elections, Workflows, Proposals, Lag, Blobs, Problems, Systems, Metrics, Events];
 
     /// <summary>The key of <c>resumeFrom</c> that holds the <see cref="LiveMessage.Cluster"/> of a topic's version.</summary>
     public static string ClusterOf(string topic) => "cluster:" + topic;
@@ -148,11 +142,6 @@ public sealed record LeadersPayload(IReadOnlyList<LeaderTerm> Items);
 /// <param name="Removed">The names of locks that no longer have holders or waiters.</param>
 /// <param name="Total">Number of locks in the cluster.</param>
 public sealed record LocksPayload(IReadOnlyList<LockView> Items, IReadOnlyList<string> Removed, long Total);
-
-/// <param name="Items">Queues that changed (delta) or all, at most 1000 (snapshot). Rates are as they were when the queue changed.</param>
-/// <param name="Removed">Names of queues that were deleted.</param>
-/// <param name="Total">Number of queues in the cluster.</param>
-public sealed record QueuesPayload(IReadOnlyList<QueueView> Items, IReadOnlyList<string> Removed, long Total);
 
 /// <param name="Items">Keys that changed (delta) or the first 1000 in key order (snapshot).</param>
 /// <param name="Removed">Keys that were deleted or expired.</param>
@@ -197,15 +186,7 @@ public sealed record MetricsPayload(IReadOnlyList<MetricsSample> Samples);
 /// <param name="Status">The newest state of the log and its followers.</param>
 /// <param name="Samples">Oldest first.</param>
 /// <param name="Regions">The regions and the links between them as they are now; null when there is only one.</param>
-public sealed record LagPayload(SyncStatus Status, IReadOnlyList<SyncSample> Samples, RegionsView? Regions = null)
-{
-    /// <summary>The lag of each follower and learner of the Raft cluster, without its trend.</summary>
-    public IReadOnlyList<SystemLag> Nodes { get; init; } = [];
-}
-
-/// <param name="Items">Conflicts that changed (delta) or the newest 100 (snapshot), as lists show them.</param>
-/// <param name="Open">Open conflicts in the gateway's own region.</param>
-public sealed record ConflictsPayload(IReadOnlyList<ConflictView> Items, long Open);
+public sealed record LagPayload(SyncStatus Status, IReadOnlyList<SyncSample> Samples, RegionsView? Regions = null);
 
 public sealed record EventsPayload(IReadOnlyList<EventView> Items);
 

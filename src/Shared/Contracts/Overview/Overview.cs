@@ -85,7 +85,7 @@ public sealed record OverviewSource(
     string Severity,
     UnknownScope? Unknown,
     int NodeCount,
-    IReadOnlyList<OverviewRow> Nodes,
+    IReadOnlyList<SystemMember> Nodes,
     IReadOnlyList<OverviewTerm> Terms)
 {
     /// <summary>
@@ -102,56 +102,6 @@ public sealed record OverviewSource(
 /// <param name="Partitions">The number of logs, shards or partitions.</param>
 /// <param name="Leaderless">The number of those without a leader.</param>
 public sealed record OverviewTerm(DateTimeOffset From, DateTimeOffset To, string State, string? Leader, int Partitions, int Leaderless);
-
-/// <summary>A node, partition, lock, queue, conflict or reader.</summary>
-/// <param name="Id">The row's id in its list under <c>/api/v1/systems</c>; for a document conflict, the conflict's id.</param>
-/// <param name="Type">The object's type or role, in its system's terminology.</param>
-/// <param name="Region">The region; null if there is only one.</param>
-/// <param name="State">
-/// One of <see cref="SystemStates"/>, <c>automatic</c>, <c>overwritten</c>, <c>resolved</c>, <c>undone</c>. The last four describe a conflict that needs no
-/// decision.
-/// </param>
-/// <param name="Severity">One of <see cref="RowSeverities"/>.</param>
-/// <param name="Problem">The kind of the object's worst health problem; null if it has none.</param>
-/// <param name="Value">A partition's in-sync replicas, the waiters of a lock or an election, a queue's <c>waiting</c>, or a reader's lag in seconds; null if unknown.</param>
-/// <param name="Detail">A node's address, a partition's leader, a lock's holders, a conflict's parties, or a reader's source.</param>
-/// <param name="Since">When the lock was acquired, the conflict was detected or the election's leader changed; null if unknown.</param>
-public sealed record OverviewRow(
-    string Id,
-    string Name,
-    string Type,
-    string System,
-    string? Region,
-    string State,
-    string Severity,
-    string? Problem,
-    double? Value,
-    string? Detail,
-    DateTimeOffset? Since)
-{
-    /// <summary>
-    /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c>, <c>down</c> or
-    /// <c>unmeasured</c>. For a Redis replica, its link with its primary. Absent for other rows.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyDictionary<string, string>? Links { get; init; }
-
-    /// <summary>The dead letters of a queue, or the failed jobs of a job queue; absent if the object has no such number.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? DeadLetters { get; init; }
-
-    /// <summary>When a queue's jobs or dead letters failed; absent if that is unknown.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public RecentFailures? Failures { get; init; }
-
-    /// <summary>Whether a reader's or a queue's <c>value</c> is only a lower bound.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool IsAtLeast { get; init; }
-
-    /// <summary>The growth in the trend of a queue or a reader; absent if it is unknown.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public double? GrowthPerSecond { get; init; }
-}
 
 /// <summary>A measurement over time, in equal intervals.</summary>
 /// <param name="From">The start of the first interval.</param>

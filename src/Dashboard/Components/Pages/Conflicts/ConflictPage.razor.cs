@@ -15,7 +15,7 @@ public partial class ConflictPage
     [SupplyParameterFromQuery(Name = "conflict")]
     private string? Id { get; set; }
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, Topics.Conflicts];
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, ConsoleTopics.Conflicts];
 
     /// <summary>The result of a resolution or an undo holds only until this changes.</summary>
     private (string?, string?, int?) Version =>
@@ -33,7 +33,7 @@ public partial class ConflictPage
     protected override async Task OnLiveAsync(LiveBatch batch)
     {
         var stamp = Store.Regions.Stamp(Store.Region);
-        if (Id is not null && (batch.Topics.Contains(Topics.Conflicts) || stamp != _stamp))
+        if (Id is not null && (batch.Topics.Contains(ConsoleTopics.Conflicts) || stamp != _stamp))
         {
             _stamp = stamp;
             await ReadAsync();

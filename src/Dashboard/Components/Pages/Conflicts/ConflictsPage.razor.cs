@@ -44,7 +44,7 @@ public partial class ConflictsPage
 
     private bool ShowsOwn => SystemName is null or "" or SystemPlaces.All or SystemView.Own;
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, Topics.Conflicts, Topics.Systems];
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, ConsoleTopics.Conflicts, Topics.Systems];
 
     private ConflictFilter Filter => new(Status, Collection, Strategy, Writer, Prefix);
 
@@ -75,7 +75,7 @@ public partial class ConflictsPage
 
     protected override Task OnLiveAsync(LiveBatch batch)
     {
-        _changes += batch.Topics.Contains(Topics.Conflicts) || batch.Topics.Contains(Topics.Systems) ? 1 : 0;
+        _changes += batch.Topics.Contains(ConsoleTopics.Conflicts) || batch.Topics.Contains(Topics.Systems) ? 1 : 0;
         return Task.CompletedTask;
     }
 

@@ -23,13 +23,14 @@ public partial class BoardPanel
         return true;
     }
 
-    /// <summary>
-    /// Ignores the trend, which has one point for several seconds, and the links, which compare by reference.
-    /// </summary>
+    /// <summary>Ignores the trend, which has one point for several seconds, and what the panel omits of a row.</summary>
     private static bool HasSameFigures(OverviewPanel panel, OverviewPanel other) =>
-        panel.Rows.Select(WithoutLinks).SequenceEqual(other.Rows.Select(WithoutLinks))
+        panel.Listed.Select(Shown).SequenceEqual(other.Listed.Select(Shown))
         && panel.Unknown.SequenceEqual(other.Unknown)
-        && panel with { Rows = other.Rows, Unknown = other.Unknown, Trend = other.Trend } == other;
+        && WithoutLists(panel) == WithoutLists(other);
 
-    private static OverviewRow WithoutLinks(OverviewRow row) => row.Links is null ? row : row with { Links = null };
+    private static (string, string, string, double?, string?) Shown(SystemRow row) =>
+        (row.Id, row.State, row.Severity, RowFigures.SizeOf(row), (row as SystemLeader)?.Leader);
+
+    private static OverviewPanel WithoutLists(OverviewPanel panel) => panel.WithoutRows() with { Unknown = [], Trend = null };
 }

@@ -40,7 +40,7 @@ public partial class BoardPanel(OtherRegions others)
 
     /// <summary>Whether it is known that the panel has no objects, and had none to chart.</summary>
     private static bool IsEmpty(OverviewPanel panel) =>
-        panel is { Rows: [], Unknown: [], IsRestricted: false, Severity: not RowSeverities.Unknown }
+        panel is { Listed: [], Unknown: [], IsRestricted: false, Severity: not RowSeverities.Unknown }
             and not (OverviewQueues { Queues: > 0 } or OverviewLag { Readers: > 0 })
         && IsFlat(panel);
 
@@ -53,13 +53,13 @@ public partial class BoardPanel(OtherRegions others)
         _ => !(OffersSteps && IsEmpty(panel)),
     };
 
-    private static OverviewRow? OnlyLog(OverviewLeaders leaders) =>
-        leaders is { Partitions: 1, Rows: [{ Type: "raft", System: SystemView.Own, Detail: not null } log] } ? log : null;
+    private static SystemLeader? OnlyLog(OverviewLeaders leaders) =>
+        leaders is { Partitions: 1, Rows: [{ Type: "raft", System: SystemView.Own, Leader: not null } log] } ? log : null;
 
-    private string TermOf(OverviewRow log)
+    private string TermOf(SystemLeader log)
     {
         var cluster = Query.At is null ? others.StoreOf(log.Region)?.Topology : null;
-        return cluster?.Leader == log.Detail ? Text["Board.LeadsIn", Format.Number(cluster!.Term)] : Text["Board.Leads"];
+        return cluster?.Leader == log.Leader ? Text["Board.LeadsIn", Format.Number(cluster!.Term)] : Text["Board.Leads"];
     }
 
     private string? UnknownOf(OverviewPanel panel) =>
@@ -95,13 +95,13 @@ public partial class BoardPanel(OtherRegions others)
                 nodes.Down > 0 ? Text["Board.NodesUpAndDown", Format.Number(nodes.Down)] : Text["Board.NodesUp"],
                 nodes.NotReachable > 0 ? Text["Board.NodesNotReachable", nodes.NotReachable] : null),
             OverviewLeaders leaders when OverviewWords.OnlyConsensus(leaders)
-                is { State: not SystemStates.Unknown } only => only.Detail is null
+                is { State: not SystemStates.Unknown } only => only.Leader is null
                 ? Summary(Text["Consensus.HaltedShort"], "critical", Text["Overview.WritesStopped"])
                 : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"], vacancies),
             OverviewLeaders leaders when leaders.Leaderless > vacant => Summary(
                 Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", changes),
             OverviewLeaders leaders when OnlyLog(leaders) is { State: not SystemStates.Unknown } log =>
-                Summary(Format.Name(log.Detail!), null, TermOf(log), changes),
+                Summary(Format.Name(log.Leader!), null, TermOf(log), changes),
             OverviewLeaders { Led: > 0, Unknown: [] } leaders when leaders.Led == leaders.Partitions =>
                 Summary(Text["Board.AllLed"], null, changes),
             OverviewLeaders leaders when leaders.Led + vacant > 0 => Summary(

@@ -34,7 +34,7 @@ public partial class QueuePage(Ticker ticker)
 
     private DateTimeOffset? Wave => Current == MessageStates.Dead ? JobPlaces.ParseWave(Since) : null;
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Queues, Topics.Leaders];
+    protected override IReadOnlyCollection<string> Follows { get; } = [ConsoleTopics.Queues, Topics.Leaders];
 
     private bool IsUnknown => _row?.State == SystemStates.Unknown;
 

@@ -1,17 +1,15 @@
-using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Server.Platform.Metrics;
 using Quorate.Server.Platform.Permissions;
-using Quorate.Server.Primitives.Elections;
 using Quorate.Server.Primitives.Workflows;
 using static Quorate.Common.Problems.ProblemTarget;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
-/// <summary>Workflows, client elections, the ledger, approvals and break-glass access.</summary>
+/// <summary>Workflows, the ledger, approvals and break-glass access.</summary>
 internal sealed class ApplicationRules(
-    ClusterClient cluster, TaskQueueMonitor taskQueues, ElectionMeter elections, FailedRunMeter runs, TimeProvider time)
+    ClusterClient cluster, TaskQueueMonitor taskQueues, FailedRunMeter runs, TimeProvider time)
     : IRuleArea
 {
     /// <summary>All low accounts are read, because any limit would let the old ones hide a new one.</summary>
@@ -22,7 +20,6 @@ internal sealed class ApplicationRules(
         cluster.Peek(state => taskQueues.Range(state)),
         cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)),
         runs.Read(),
-        [.. elections.All().Where(election => election.Leader is null)],
         _lowAccounts.Read(),
         cluster.Peek(state => state.Approvals.All().Where(each => !each.IsGiven).Select(each => each.Account).ToList()),
         cluster.Peek(state => Emergency.All(state.Access, now)))
@@ -50,19 +47,6 @@ internal sealed class ApplicationRules(
         from runs in facts.Failed
         select Of(Named(runs.Workflow), new() { Runs = runs.Count }, runs.Count) with { Failures = runs.Times };
 
-    /// <summary>
-    /// A leader that resigned has ended its work deliberately. An internal election has a rule for its own work.
-    /// </summary>
-    [Finds(ProblemKinds.ElectionVacant)]
-    public static IEnumerable<Finding> VacantElections(Facts facts) =>
-        from election in facts.Vacant
-        where election.Past is [.., { Cause: not TermEnd.Resigned }]
-        where !ElectionViews.IsInternal(election)
-        let last = election.Past[^1]
-        let since = DateTimeOffset.FromUnixTimeMilliseconds(last.To.UnixMs)
-        let hours = (facts.Now - since).TotalHours
-        select Of(Named(election.Name), new() { LastLeader = last.Leader }) with { Since = since, Measure = hours };
-
     [Finds(ProblemKinds.LedgerAccountLow)]
     public static IEnumerable<Finding> LowAccounts(Facts facts) =>
         from account in facts.LowAccounts
@@ -84,7 +68,7 @@ internal sealed class ApplicationRules(
     /// <param name="Requesters">The account of each request that waits for approval.</param>
     public sealed record Facts(
         IReadOnlyList<TaskQueueView> TaskQueues, int StuckRuns, IReadOnlyList<FailedRuns> Failed,
-        IReadOnlyList<ElectionState> Vacant, IReadOnlyList<LedgerAccount> LowAccounts, IReadOnlyList<string> Requesters,
+        IReadOnlyList<LedgerAccount> LowAccounts, IReadOnlyList<string> Requesters,
         IReadOnlyList<Emergency> Emergencies) : AreaFacts
     {
         public FailureTimes? StuckTimes { get; init; }

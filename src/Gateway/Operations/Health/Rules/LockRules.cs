@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Gateway.Operations.Health.Resting;
 using Quorate.Server.Platform.Hosting;
 using static Quorate.Common.Problems.ProblemTarget;
 
@@ -62,7 +63,7 @@ internal sealed class LockRules(ClusterClient cluster) : IRuleArea
         }
 
         var locks = _awaited.Read((item, state) => item.Waits.Count == 0 ? null : Of(item.Name, state));
-        return new Facts(locks.Values) { Find = name => cluster.Peek(state => Of(name, state)) };
+        return new Facts(locks) { Find = name => cluster.Peek(state => Of(name, state)) };
     }
 
     /// <summary>An alert lasts as long as the hold that caused it. A waiter that gives up does not free the lock.</summary>
@@ -81,7 +82,7 @@ internal sealed class LockRules(ClusterClient cluster) : IRuleArea
             let hasThreshold = OverrideScope.MostSpecific(facts.Overrides, Named(item.Name))?.Threshold is not null
             let times = hasThreshold ? TimesUsual(item, alert.Problem.Since, facts.Now) : double.MaxValue
             select FindingOf(item, alert.Problem.Since, times);
-        var awaited = facts.Locks.Select(item => FindingOf(item, item.Since, TimesUsual(item, item.Since, facts.Now)));
+        var awaited = facts.Judged.Select(item => FindingOf(item, item.Since, TimesUsual(item, item.Since, facts.Now)));
         return stillHeld.UnionBy(awaited, found => found.Target.Subject);
     }
 
@@ -130,11 +131,22 @@ internal sealed class LockRules(ClusterClient cluster) : IRuleArea
         };
     }
 
-    /// <param name="Locks">The locks that have waiters.</param>
-    public sealed record Facts(params IReadOnlyList<LockFacts> Locks) : AreaFacts
+    /// <param name="All">The locks that have waiters.</param>
+    public sealed record Facts(SortedByName<LockFacts> All) : ObjectFacts<LockFacts>(All)
     {
+        public Facts(params IEnumerable<LockFacts> locks)
+            : this(SortedByName<LockFacts>.Of(locks, item => item.Name))
+        {
+        }
+
+        public override string Facet => SystemFacets.Locks;
+
         /// <summary>Reads any lock, also one without waiters.</summary>
         public Func<string, LockFacts?> Find { get; init; } = _ => null;
+
+        /// <summary>A wait only grows, so it can reach its threshold at any time, and then stays above it.</summary>
+        public override DateTimeOffset DueAt(string name, bool hasVerdict, DateTimeOffset now) =>
+            hasVerdict ? DateTimeOffset.MaxValue : now;
 
         public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
             Find(problem.Subject!) is not { } item ? null : AlertFigures.Of(

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Resting;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Metrics;
 using static Quorate.Common.Problems.Counts;
@@ -44,7 +45,7 @@ internal sealed class QueueRules : IRuleArea
     {
         _cluster = cluster;
         _trends = trends;
-        _queues = new(cluster, ObjectTables.Queues, queue => queue.Name);
+        _queues = new(cluster, ObjectTables.Queues, queue => queue.Name) { Changes = { FollowsCalendar = true } };
         trends.QueueChanged += _queues.Changes.Add;
     }
 
@@ -63,12 +64,12 @@ internal sealed class QueueRules : IRuleArea
             _evictedAt = now;
         }
 
-        return new Facts(queues.Values) { Sorted = queues };
+        return new Facts(queues);
     }
 
     [Finds(ProblemKinds.QueueFull)]
     public static IEnumerable<Finding> Full(Facts facts) =>
-        from queue in facts.Queues
+        from queue in facts.Judged
         where queue.Fill > 0
         let percent = Math.Round(100 * queue.Fill)
         let evidence = new QueueEvidence { PercentOfLimit = percent, IsFull = queue.Fill >= 1 }
@@ -76,14 +77,14 @@ internal sealed class QueueRules : IRuleArea
 
     [Finds(ProblemKinds.QueueAbandoned), Finds(ProblemKinds.QueueUnattended)]
     public static IEnumerable<Finding> Unattended(Facts facts) =>
-        from queue in facts.Queues
+        from queue in facts.Judged
         where IsUnattended(queue, facts.Now)
         let since = queue.LastTakenAt > queue.OldestAt ? queue.LastTakenAt : queue.OldestAt
         select new Finding(Named(queue.Name), ReadyOf(queue), queue.Ready, since);
 
     [Finds(ProblemKinds.QueueBehind)]
     public static IEnumerable<Finding> Behind(Facts facts) =>
-        from queue in facts.Queues
+        from queue in facts.Judged
         where queue.Ready > 0 && !IsUnattended(queue, facts.Now)
         select new Finding(Named(queue.Name), ReadyOf(queue), queue.Ready, Since: queue.OldestAt)
         {
@@ -92,13 +93,13 @@ internal sealed class QueueRules : IRuleArea
 
     [Finds(ProblemKinds.QueueGrowing)]
     public static IEnumerable<Finding> Growing(Facts facts) =>
-        from queue in facts.Queues
+        from queue in facts.Judged
         where queue.Trend?.GrowthPerSecond is null or > 0 && !IsUnattended(queue, facts.Now)
         select Finding.OfGrowth(Named(queue.Name), ReadyOf(queue), queue.Ready, queue.Trend, facts.Now);
 
     [Finds(ProblemKinds.DeadLetters)]
     public static IEnumerable<Finding> DeadLetters(Facts facts) =>
-        from queue in facts.Queues
+        from queue in facts.Judged
         where queue.Dead > 0
         select new Finding(Named(queue.Name), new() { Queue = new() { Dead = queue.Dead } }, queue.Dead)
         {
@@ -143,11 +144,22 @@ internal sealed class QueueRules : IRuleArea
         };
     }
 
-    /// <param name="Queues">The queues with messages that are ready, delayed or dead.</param>
-    public sealed record Facts(params IReadOnlyList<QueueFacts> Queues) : AreaFacts
+    /// <param name="All">The queues with messages that are ready, delayed or dead.</param>
+    public sealed record Facts(SortedByName<QueueFacts> All) : ObjectFacts<QueueFacts>(All)
     {
-        /// <summary>The same queues, for a search by name; null if they are in no order.</summary>
-        public SortedByName<QueueFacts>? Sorted { get; init; }
+        public Facts(params IEnumerable<QueueFacts> queues)
+            : this(SortedByName<QueueFacts>.Of(queues, queue => queue.Name))
+        {
+        }
+
+        public override string Facet => SystemFacets.Queues;
+
+        /// <summary>A queue becomes unattended when its last consumer has paused for too long.</summary>
+        public override DateTimeOffset DueAt(string name, bool hasVerdict, DateTimeOffset now)
+        {
+            var absentAt = Find(name)?.LastTakenAt + ConsumerPresence.MaxPause;
+            return absentAt > now ? absentAt.Value : DateTimeOffset.MaxValue;
+        }
 
         public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
             Find(problem.Subject) is not { } queue ? null : AlertFigures.Of(
@@ -169,7 +181,6 @@ internal sealed class QueueRules : IRuleArea
             return new(AlertEndings.Cleared, $"The queue then had {ready} and {dead}.");
         }
 
-        private QueueFacts? Find(string? name) =>
-            Sorted is null ? Queues.FirstOrDefault(each => each.Name == name) : Sorted.Find(name ?? "");
+        private QueueFacts? Find(string? name) => All.Find(name ?? "");
     }
 }

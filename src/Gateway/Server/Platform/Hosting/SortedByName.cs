@@ -6,9 +6,35 @@ internal sealed class SortedByName<T>(T[] values, Func<T, string> nameOf)
 {
     public IReadOnlyList<T> Values => values;
 
+    public static SortedByName<T> Of(IEnumerable<T> values, Func<T, string> nameOf) =>
+        new([.. values.OrderBy(nameOf, StringComparer.Ordinal)], nameOf);
+
+    /// <summary>The index of the first value whose name is not before this one.</summary>
+    public static int PlaceOf(IReadOnlyList<T> values, Func<T, string> nameOf, string name)
+    {
+        var low = 0;
+        var high = values.Count;
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            if (string.CompareOrdinal(nameOf(values[middle]), name) < 0)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
+        }
+
+        return low;
+    }
+
+    public SortedByName<T> Cleared() => new([], nameOf);
+
     public T? Find(string name)
     {
-        var index = PlaceOf(name);
+        var index = PlaceOf(values, nameOf, name);
         return IsAt(index, name) ? values[index] : null;
     }
 
@@ -27,7 +53,7 @@ internal sealed class SortedByName<T>(T[] values, Func<T, string> nameOf)
         var next = 0;
         foreach (var (name, value) in effective)
         {
-            var index = PlaceOf(name);
+            var index = PlaceOf(values, nameOf, name);
             merged.AddRange(new ReadOnlySpan<T>(values, next, index - next));
             next = IsAt(index, name) ? index + 1 : index;
             if (value is not null)
@@ -40,26 +66,40 @@ internal sealed class SortedByName<T>(T[] values, Func<T, string> nameOf)
         return new([.. merged], nameOf);
     }
 
-    private bool IsAt(int index, string name) => index < values.Length && nameOf(values[index]) == name;
-
-    /// <summary>The index of the first value whose name is not before this one.</summary>
-    private int PlaceOf(string name)
+    /// <summary>The names whose value is new, removed or another instance.</summary>
+    public IEnumerable<string> ChangedSince(SortedByName<T> earlier)
     {
-        var low = 0;
-        var high = values.Length;
-        while (low < high)
+        if (ReferenceEquals(this, earlier))
         {
-            var middle = (low + high) / 2;
-            if (string.CompareOrdinal(nameOf(values[middle]), name) < 0)
+            yield break;
+        }
+
+        var old = earlier.Values;
+        var next = 0;
+        foreach (var value in values)
+        {
+            while (next < old.Count && !ReferenceEquals(old[next], value)
+                && string.CompareOrdinal(nameOf(old[next]), nameOf(value)) < 0)
             {
-                low = middle + 1;
+                yield return nameOf(old[next++]);
             }
-            else
+
+            if (next == old.Count || !ReferenceEquals(old[next], value))
             {
-                high = middle;
+                yield return nameOf(value);
+            }
+
+            if (next < old.Count && nameOf(old[next]) == nameOf(value))
+            {
+                next++;
             }
         }
 
-        return low;
+        foreach (var removed in old.Skip(next))
+        {
+            yield return nameOf(removed);
+        }
     }
+
+    private bool IsAt(int index, string name) => index < values.Length && nameOf(values[index]) == name;
 }

@@ -6,6 +6,9 @@ internal sealed class StateChanges
     /// <summary>Bounds the memory of a reader that is late. That reader then reads all objects.</summary>
     private const int MaxNames = 100_000;
 
+    private const int ObjectsPerToleratedMs = 50;
+    private const int MaxDriftMs = 2000;
+
     private readonly Lock _gate = new();
     private readonly Func<StateEvent, string?> _nameOf;
     private HashSet<string>? _names;
@@ -18,6 +21,9 @@ internal sealed class StateChanges
         _nameOf = nameOf;
         cluster.Changed += Note;
     }
+
+    /// <summary>Whether the reader converts the end of a lease into a time of day.</summary>
+    public bool FollowsCalendar { get; set; }
 
     /// <summary>Notes a change that no event reports.</summary>
     public void Add(string name)
@@ -80,16 +86,26 @@ internal sealed class StateChanges
         return (present, gone);
     }
 
+    /// <summary>
+    /// The calendar drifts by about 100 ms a minute. Many objects tolerate more drift, so that reading them again has a
+    /// constant cost.
+    /// </summary>
+    private bool HasDrifted(ClusterState state)
+    {
+        var toleratedMs = Math.Min((state.Locks.Count + state.Queues.Count) / ObjectsPerToleratedMs, MaxDriftMs);
+        return Math.Abs(state.Calendar.Ahead - _calendar.Ahead) > LeaseTime.FromMs(toleratedMs).Value;
+    }
+
     private void Note(MirrorChange change)
     {
         // A corrected clock changes the times of messages, and a new calendar those of leases. Neither has an event.
-        if (change.Restored || change.Time < _time || change.State.Calendar != _calendar)
+        if (change.Restored || change.Time < _time || (FollowsCalendar && HasDrifted(change.State)))
         {
+            _calendar = change.State.Calendar;
             AddAll();
         }
 
         _time = change.Time;
-        _calendar = change.State.Calendar;
         for (var i = 0; i < change.Events.Count; i++)
         {
             if (_nameOf(change.Events[i]) is { } name)

@@ -51,7 +51,15 @@ internal sealed class StateIndex<TItem, TValue>(ClusterClient cluster, ObjectTab
 
         return changes;
 
-        TValue? ValueOf(string name, ClusterState state) => table.Find(state, name) is { } item ? read(item, state) : null;
+        TValue? ValueOf(string name, ClusterState state) =>
+            table.Find(state, name) is { } item ? Kept(read(item, state)) : null;
+    }
+
+    /// <summary>An equal value is no change for the readers.</summary>
+    private TValue? Kept(TValue? value)
+    {
+        var earlier = value is null ? null : _values.Find(nameOf(value));
+        return earlier is not null && earlier.Equals(value) ? earlier : value;
     }
 
     private SortedByName<TValue> ReadAll(Func<TItem, ClusterState, TValue?> read)
@@ -68,6 +76,7 @@ internal sealed class StateIndex<TItem, TValue>(ClusterClient cluster, ObjectTab
             });
         }
         while (after is not null);
-        return new([.. found], nameOf);
+        var values = found.ConvertAll(value => Kept(value)!);
+        return values.SequenceEqual(_values.Values, ReferenceEqualityComparer.Instance) ? _values : new([.. values], nameOf);
     }
 }

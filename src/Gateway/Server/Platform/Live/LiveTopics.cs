@@ -68,7 +68,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         IEnumerable<string> parts = name switch
         {
             _ when name.StartsWith(Topics.KvWatch, StringComparison.Ordinal) => [],
-            Topics.Locks or Topics.Queues or Topics.Kv or Topics.Workflows => PartsOf(rights, name),
+            Topics.Locks or Topics.Kv or Topics.Workflows => PartsOf(rights, name),
 
             // An account with limited access still reads its own notes.
             Topics.Incidents => grants.Prepend(rights.View.Account ?? ""),
@@ -140,13 +140,11 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
     private static string? AreaOf(string name) => name switch
     {
         Topics.Locks => AccessAreas.Locks,
-        Topics.Queues => AccessAreas.Queues,
         Topics.Kv => AccessAreas.Keys,
         Topics.Elections => AccessAreas.Elections,
         Topics.Workflows => AccessAreas.Workflows,
         Topics.Cache => AccessAreas.Cache,
         Topics.Blobs => AccessAreas.Blobs,
-        Topics.Conflicts => AccessAreas.Documents,
         Topics.Systems => AccessAreas.Systems,
         _ => null,
     };

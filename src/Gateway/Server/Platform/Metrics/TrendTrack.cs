@@ -82,9 +82,10 @@ internal sealed record TrendTrack
     public bool IsAboutToEnd => Points is [.., var last]
         && Array.Exists(Points, point => last.At - point.At <= 120 && point.Value > 2 * last.Value);
 
-    /// <summary>Whether further equal readings only move the last point: the backlog is steady, and all points are alike.</summary>
-    public bool IsAtRest => !IsInterrupted && Judged.GrowthPerSecond == 0
-        && Points is [.., _, { FollowsGap: false } last] && Array.TrueForAll(Points, last.IsLike);
+    /// <summary>Whether further equal readings only move the last point, because nothing has flowed for long enough.</summary>
+    public bool IsAtRest => !IsInterrupted
+        && Judged is { GrowthPerSecond: 0, InPerSecond: null or 0, OutPerSecond: null or 0 }
+        && Points is [.., var before, { FollowsGap: false } last] && before.IsLike(last);
 
     /// <summary>Null if the track has only restored points.</summary>
     public TrendReading? Last { get; private init; }

@@ -100,7 +100,6 @@ internal static class Visibility
         EventsPayload events => new EventsPayload([.. events.Items.Where(rights.Sees)]),
         BusPayload bus => new BusPayload([.. bus.Events.Where(item => rights.Reads(AccessAreas.Events, item.Topic))]),
         ElectionsPayload elections => rights.Narrow(elections),
-        ConflictsPayload conflicts => conflicts with { Items = [.. conflicts.Items.Where(conflict => rights.AllowsDocument(AccessLevels.Read, conflict.Collection, conflict.Key))] },
         _ => payload,
     };
 

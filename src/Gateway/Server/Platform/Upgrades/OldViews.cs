@@ -26,10 +26,6 @@ internal static class OldViews
                 Set(type, topology, "links", topology.Links.Concat(links).ToList());
             });
         }
-        else if (type.Type == typeof(OverviewRow))
-        {
-            Accept<OverviewRow, string>(type, "condition", (row, condition) => Set(type, row, "state", StateOf(row.State, condition)));
-        }
         else if (type.Type == typeof(SystemQueue))
         {
             // The depth of the cluster's queues included the delayed messages.
@@ -42,7 +38,7 @@ internal static class OldViews
     }
 
     /// <summary>A row had a general state beside the condition of its node.</summary>
-    private static string StateOf(string state, string condition) =>
+    public static string StateOf(string state, string condition) =>
         state == SystemStates.Unknown || condition == NodeConditions.Healthy ? state : condition;
 
     /// <summary>Adds a member that is read, but never written.</summary>

@@ -14,8 +14,7 @@ internal static class QueueFeature
         .AddResults(QueueProblems.Of, QueueViews.OutcomeOf)
         .AddOperations<QueueOperations>()
         .AddSingleton<TrendSet>()
-        .AddTopic<QueueTopic>()
-        .AddNotices(QueueTopic.Tell)
+        .AddNotices(QueueNotices.Tell)
         .AddClients(state => state.Queues.Range("").SelectMany(queue =>
             queue.Consumers().Select(consumer => new ClientView(consumer.Name, Messages: consumer.InFlight)).Concat(queue.Waits().Select(wait => new ClientView(wait.Consumer, Waits: 1)))))
         .AddInstruments<QueueMeter>();

@@ -27,6 +27,9 @@ internal sealed class QueueTracks
     /// <summary>Ticks over which a rate is taken.</summary>
     private const int RateWindow = 5;
 
+    /// <summary>The tracks that have not changed lately are shortened only this often.</summary>
+    private const int SweepTicks = 30;
+
     private static readonly QueueRates Still = new(0, 0, 0);
 
     private readonly Lock _gate = new();
@@ -35,6 +38,9 @@ internal sealed class QueueTracks
 
     /// <summary>The tracks that are new, or have more than one look.</summary>
     private readonly Dictionary<string, Track> _moving = [];
+    /// <summary>The tracks that have changed within the window of a rate.</summary>
+    private readonly HashSet<string> _recent = [];
+
     private HlcTimestamp _upTo;
     private long _tick;
 
@@ -60,9 +66,9 @@ internal sealed class QueueTracks
             }
 
             _upTo = upTo;
-            List<string> changed = [.. _moving.Where(each => _tick - each.Value.Last <= RateWindow).Select(each => each.Key)];
+            _recent.RemoveWhere(name => !_moving.TryGetValue(name, out var track) || _tick - track.Last > RateWindow);
             Forget();
-            return changed;
+            return [.. _recent];
         }
     }
 
@@ -96,11 +102,22 @@ internal sealed class QueueTracks
 
     private void Forget()
     {
-        var share = Math.Max(RateWindow + 1, MaxLooks / Math.Max(1, _moving.Values.Count(track => track.Moves)));
+        var share = Math.Max(RateWindow + 1, MaxLooks / Math.Max(1, _moving.Count));
+        foreach (var name in _recent)
+        {
+            _moving[name].Forget(before: _tick - _times.Length, beyond: share);
+        }
+
+        if (_tick % SweepTicks != 0)
+        {
+            return;
+        }
+
+        _recent.TrimExcess();
         foreach (var (name, track) in _moving)
         {
             track.Forget(before: _tick - _times.Length, beyond: share);
-            if (!track.Moves)
+            if (!track.Moves && !_recent.Contains(name))
             {
                 _moving.Remove(name);
             }
@@ -118,12 +135,14 @@ internal sealed class QueueTracks
                 : new Track(_tick, look);
             _tracks[look.Name] = track;
             _moving[look.Name] = track;
+            _recent.Add(look.Name);
         }
 
         track.Add(_tick, look);
-        if (track.Moves)
+        if (track.Last == _tick)
         {
             _moving[look.Name] = track;
+            _recent.Add(look.Name);
         }
     }
 

@@ -20,12 +20,8 @@ internal static class ReplicationFeature
         .AddTopic(provider =>
         {
             var (sync, regions) = (provider.GetRequiredService<SyncMonitor>(), provider.GetRequiredService<RegionMonitor>());
-            var topology = provider.GetRequiredService<ITopologySource>();
             return new RingTopic<SyncSample>(Topics.Lag, KeptSamples, samples => new LagPayload(
-                sync.Status(), [.. samples.Where(sample => sample != LagSampler.Tick)], regions.IsOn ? regions.Current : null)
-            {
-                Nodes = NodeRows.LagOf(topology.Current),
-            });
+                sync.Status(), [.. samples.Where(sample => sample != LagSampler.Tick)], regions.IsOn ? regions.Current : null));
         })
         .AddInstruments<SyncMeter>();
 }

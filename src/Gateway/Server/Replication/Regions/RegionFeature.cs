@@ -33,7 +33,6 @@ internal static class RegionFeature
     public static IServiceCollection AddConflicts(this IServiceCollection services) => services
         .AddRoutes(ConflictEndpoints.Map)
         .AddResults(RegionProblems.Of)
-        .AddTopic<ConflictTopic>()
         .AddInstruments<RegionMeter>()
-        .AddSingleton(new NoticeSource(ConflictTopic.Tell));
+        .AddSingleton(new NoticeSource(ConflictNotices.Tell));
 }

@@ -24,8 +24,6 @@ internal sealed class TopicPayloadsFilter : IDocumentFilter
         (Topics.Topology, typeof(Topology)),
         (Topics.Leaders, typeof(LeadersPayload)),
         (Topics.Locks, typeof(LocksPayload)),
-        (Topics.Queues, typeof(QueuesPayload)),
-        (Topics.Conflicts, typeof(ConflictsPayload)),
         (Topics.Lag, typeof(LagPayload)),
         (Topics.Kv, typeof(KvPayload)),
         (Topics.KvWatch, typeof(KvWatchPayload)),

@@ -4,29 +4,11 @@ using Quorate.Server.Platform.Live;
 
 namespace Quorate.Server.Replication.Regions;
 
-/// <summary>The newest conflicts.</summary>
-internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict, ConflictView>(Topics.Conflicts, cluster)
+/// <summary>The timeline entries about conflicts.</summary>
+internal static class ConflictNotices
 {
-    private const int Shown = 100;
-
     /// <summary>Conflicts of one batch that are told one by one; more are told as a number.</summary>
     private const int ToldEach = 3;
-
-    private static readonly ConflictQuery Any = new(null, null, null, null, null);
-
-    /// <summary>An id does not tell whose a conflict is: what is sent is narrowed instead.</summary>
-    public override ITopic Within(IReadOnlyList<string> prefixes) => this;
-
-    protected override string? KeyOf(StateEvent change) => (change as StateEvent.ConflictChanged)?.Id;
-
-    protected override IEnumerable<Conflict> All(ClusterState state, string prefix) => Any.Find(state.Regions.Conflicts, after: null).Take(Shown);
-
-    protected override Conflict? Find(ClusterState state, string key) => state.Regions.Conflicts.Get(key);
-
-    protected override ConflictView ViewOf(Conflict item, ClusterState state) => ConflictViews.Of(state, item, preview: true);
-
-    protected override object Payload(IReadOnlyList<ConflictView> items, IReadOnlyList<string> gone, long? total, ClusterState state) =>
-        new ConflictsPayload(items, state.Regions.Conflicts.Open);
 
     /// <summary>What operators are told of a batch.</summary>
     public static void Tell(MirrorChange change, Action<HlcTimestamp, Notice> report)

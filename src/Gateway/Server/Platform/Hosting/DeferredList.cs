@@ -1,8 +1,8 @@
 using System.Collections;
 
-namespace Quorate.Gateway.Operations.Alerts;
+namespace Quorate.Server.Platform.Hosting;
 
-/// <summary>A list that is computed when it is first read. Most rounds never read their problems without an alert.</summary>
+/// <summary>A list that is computed when it is first read.</summary>
 /// <param name="items">Must not depend on anything that changes.</param>
 internal sealed class DeferredList<T>(Func<IEnumerable<T>> items) : IReadOnlyList<T>
 {
