@@ -947,6 +947,7 @@ export interface SystemConflict {
   conflictId?: string | null;
   /** When a document conflict was detected; absent for attached systems. */
   detectedAt?: string | null;
+  status?: "open" | "automatic" | "overwritten" | "resolved" | "undone" | null;
 }
 
 export interface RowIdentity {

@@ -34,7 +34,7 @@ internal static class LimitedAccess
             SystemFacets.Leaders => view?.Leaders.Elections is not null,
             SystemFacets.Locks => ReadsPartOf(user, AccessAreas.Locks),
             SystemFacets.Queues => ReadsPartOf(user, AccessAreas.Queues),
-            SystemFacets.Conflicts => user.May(Permission.Read(AccessAreas.Documents)) && user.May(Permission.Read(AccessAreas.Blobs)),
+            SystemFacets.Conflicts => ReadsPartOf(user, AccessAreas.Documents),
             _ => false,
         };
 

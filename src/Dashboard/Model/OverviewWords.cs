@@ -108,7 +108,7 @@ internal static class OverviewWords
     public static string StateOf(this Text text, SystemRow row) => row switch
     {
         { State: SystemStates.Conflict, System: SystemView.Own } => text.Word("Conflict.Status", ConflictStatuses.Open),
-        _ when ConflictStatuses.All.Contains(row.State) => text.Word("Conflict.Status", row.State),
+        SystemConflict { Status: { } status } => text.Word("Conflict.Status", status),
         { State: SystemStates.Alerting, Problems: [var kind, ..] }
             when RowWords.Failures(kind, RowFigures.FailuresOf(row), text) is { } counted => counted,
         _ => text.State(StateWords.Of(row)),

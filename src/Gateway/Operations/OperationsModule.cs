@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Quorate.Gateway.Operations.Alerts;
 using Quorate.Gateway.Operations.Archive;
 using Quorate.Gateway.Operations.Demo;
@@ -22,7 +23,7 @@ internal sealed class OperationsModule : GatewayModule
     {
         [RecordKinds.Incident] = row => Incident.IsIntact(row.Read<Incident>()),
         [RecordKinds.Picture] = row => row.Read<Pictures.Frame>() is { Things: not null },
-        [RecordKinds.Overview] = row => row.Read<OverviewSnapshot>() is not null,
+        [RecordKinds.Overview] = row => row.Read<JsonObject>() is { } json && ArchivedOverview.Unpack(json) is not null,
         [RecordKinds.OverviewSamples] = row => row.Read<List<OverviewSample>>() is not null,
     });
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Quorate.Gateway.Operations.Evaluation;
 using Quorate.Gateway.Operations.Overview;
 using Quorate.Server.Platform.Permissions;
@@ -205,8 +206,8 @@ public sealed class OverviewReadingTests
         Assert.Equal(line.Values.Count - 1, Assert.Single(line.Incomplete));
     }
 
-    private static OverviewSnapshot Archived(OverviewReading reading) => JsonSerializer.Deserialize<OverviewSnapshot>(
-        JsonSerializer.Serialize(reading.SnapshotFor(Rights.All).Compact(), ContractJson.Options), ContractJson.Options)!;
+    private static OverviewSnapshot Archived(OverviewReading reading) => ArchivedOverview.Unpack(
+        JsonNode.Parse(ArchivedOverview.Pack(reading.SnapshotFor(Rights.All)).ToJsonString())!.AsObject());
 
     private static OverviewSample Sample(int secondsAgo, string leader, double depth, bool isContinuous = true) =>
         new(Now.AddSeconds(-secondsAgo), isContinuous, [new(SystemView.Own, "eu", new(leader, 1, 0, leader[^1]), 0, depth, 0, null)]);

@@ -64,7 +64,7 @@ internal static class AlertEndpoints
         var (now, verdicts) = (time.GetUtcNow(), health.Verdicts.ToLookup(verdict => (verdict.Rule, verdict.Problem.Subject)));
         var covering = silences.Covering();
         var view = ViewParameter.Of(context);
-        var pending = health.Verdicts.Where(verdict => !verdict.Fires && now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
+        var pending = health.Verdicts.Where(verdict => !verdict.Fires && now - verdict.Problem.Since >= Verdict.Noteworthy)
             .Where(verdict => context.Rights().Sees(verdict.Problem))
             .GroupBy(verdict => verdict.Rule).SelectMany(rule => rule.Take(Visibility.ShownOfAKind)).Select(keeper.ViewOf);
         var alerts = from alert in keeper.Open().UnionBy(pending, alert => (alert.Rule, alert.Problem.Subject))

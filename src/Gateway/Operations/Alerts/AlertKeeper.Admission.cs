@@ -39,7 +39,7 @@ internal sealed partial class AlertKeeper
         var fresh = verdicts.Values.Concat(resting).ExceptBy(open.Select(alert => KeyOf(alert.Record.View)), KeyOf)
             .Where(verdict => !verdict.IsUnknown && IsOfThisRegion(verdict) && !(verdict.ReadAt < ended[verdict.Key].Max()))
             .Where(verdict => !AwaitsState(verdict))
-            .Where(verdict => verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy));
+            .Where(verdict => verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Verdict.Noteworthy));
         var room = AlertAdmission.MaxOpen - open.Count;
         foreach (var rule in fresh.GroupBy(verdict => verdict.Rule).ToList())
         {

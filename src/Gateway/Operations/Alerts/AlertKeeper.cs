@@ -19,9 +19,6 @@ internal sealed partial class AlertKeeper(
     IIncidentLookup incidents, ChannelRouting routing, ArchiveIntake archive, GatewayId gateway, MonitoringFaults faults,
     GatewayRegistry gateways, AlertTimeline timeline, TimeProvider time)
 {
-    /// <summary>What ends sooner is not worth calling pending.</summary>
-    public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
-
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(3);
 
     private static readonly SharedRecords<Stamp> Heartbeats = new(RecordBudget.Heartbeats);

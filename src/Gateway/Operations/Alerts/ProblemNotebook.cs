@@ -82,24 +82,28 @@ internal sealed class ProblemNotebook
         }
 
         var present = evaluation.Quiet.Keys.ToHashSet();
-        foreach (var verdict in evaluation.Judged.Where(verdict => _notes.ContainsKey(verdict.Key)))
+        foreach (var verdict in evaluation.Judged)
         {
             present.Add(verdict.Key);
+            if (_notes.GetValueOrDefault(verdict.Key) is not { } known)
+            {
+                continue;
+            }
+
             if (owns.GetValueOrDefault(verdict.Key) && !verdict.IsUnknown)
             {
                 Set(verdict.Key, null);
             }
-            else if (verdict.Note.IsCovered && !verdict.HasAlert)
+            else if (verdict.Note.IsCovered && !verdict.HasAlert && !ReferenceEquals(verdict.Note, known))
             {
                 Set(verdict.Key, verdict.Note with { Wave = null });
             }
         }
 
         // Enabling a rule again must not repeat the waves that had ended.
-        var notes = Followed(evaluation.Resting);
-        present.UnionWith(notes.Where(each => each.Value.IsSettled).Select(each => each.Key)
-            .Where(key => !evaluation.Answers.ContainsKey(key.Rule)));
-        _absent = notes.Where(each => !present.Contains(each.Key) && evaluation.HasEnded(each.Key, each.Value.At))
+        _absent = Unseen(present, evaluation.Resting)
+            .Where(each => !each.Value.IsSettled || evaluation.Answers.ContainsKey(each.Key.Rule))
+            .Where(each => evaluation.HasEnded(each.Key, each.Value.At))
             .ToDictionary(each => each.Key, each => _absent.GetValueOrDefault(each.Key) + 1);
         foreach (var (key, _) in _absent.Where(each => each.Value >= AbsentRounds))
         {
@@ -179,7 +183,8 @@ internal sealed class ProblemNotebook
         }
     }
 
-    private Dictionary<ProblemKey, ProblemNote> Followed(RestingVerdicts resting)
+    /// <summary>The notes of the problems that neither this round has found, nor rest.</summary>
+    private Dictionary<ProblemKey, ProblemNote> Unseen(HashSet<ProblemKey> found, RestingVerdicts resting)
     {
         foreach (var key in resting.WokenSince(_resting))
         {
@@ -188,18 +193,16 @@ internal sealed class ProblemNotebook
 
         _resting = resting;
         Dictionary<ProblemKey, ProblemNote> notes = [];
-        foreach (var (key, _) in _followed)
+        foreach (var (key, _) in _followed.Where(each => !found.Contains(each.Key)))
         {
-            _followed.TryRemove(key, out _);
             if (_notes.GetValueOrDefault(key) is { } note && !resting.Holds(key))
             {
                 notes[key] = note;
             }
-        }
-
-        foreach (var key in notes.Keys)
-        {
-            _followed[key] = true;
+            else
+            {
+                _followed.TryRemove(key, out _);
+            }
         }
 
         return notes;

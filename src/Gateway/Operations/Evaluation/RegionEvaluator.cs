@@ -190,7 +190,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         return latest.Judged
             .Where(verdict => verdict.Problem.Facet == facet || SourceOf(verdict) is not null
                 || (facet, verdict.Problem.Kind) is (SystemFacets.Locks, ProblemKinds.SystemConflict))
-            .Where(verdict => verdict.Fires || now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
+            .Where(verdict => verdict.Fires || now - verdict.Problem.Since >= Verdict.Noteworthy)
             .ToLookup(verdict => SourceOf(verdict) ?? RowOf(verdict.Problem));
 
         static string? RowOf(HealthProblem problem) =>

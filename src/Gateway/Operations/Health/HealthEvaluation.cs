@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Operations.Health;
 /// <param name="IsDated">The facts say when it began, so no gateway has to remember that.</param>
 internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, bool IsDated)
 {
+    /// <summary>What ends sooner is not worth calling pending.</summary>
+    public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
+
     /// <summary>The rule cannot tell whether the problem persists. The verdict continues an open alert.</summary>
     public bool IsUnknown { get; init; }
 

@@ -47,7 +47,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     public static List<Verdict> WorstFirst(IEnumerable<Verdict> verdicts) =>
     [
         .. verdicts.GroupBy(verdict => verdict.Rule)
-            .SelectMany(rule => rule.OrderByDescending(each => each.Problem.Value).ThenBy(each => each.Problem.Since))
+            .SelectMany(rule => InOrder([.. rule]))
             .OrderBy(verdict => ProblemGrouping.Order(verdict.Problem.Severity)),
     ];
 
@@ -88,6 +88,16 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
                 .ToDictionary(verdict => verdict.Key),
             Dormant = [.. all.Where(verdict => verdict.IdleSince is not null).Select(DormantOf)],
         };
+    }
+
+    /// <summary>The problems of a burst are often alike, and then need no sorting.</summary>
+    private static IEnumerable<Verdict> InOrder(List<Verdict> verdicts)
+    {
+        var isSorted = verdicts.Zip(verdicts.Skip(1)).All(pair => RankOf(pair.First).CompareTo(RankOf(pair.Second)) <= 0);
+        return isSorted ? verdicts : verdicts.OrderBy(RankOf);
+
+        static (double, long) RankOf(Verdict verdict) =>
+            (-verdict.Problem.Value ?? double.MaxValue, verdict.Problem.Since.UtcTicks);
     }
 
     private static IReadOnlyList<Verdict> WithResting(List<Verdict> judged, RestingVerdicts resting) =>

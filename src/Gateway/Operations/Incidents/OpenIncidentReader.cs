@@ -27,7 +27,7 @@ internal sealed class OpenIncidentReader(
     /// <summary>The problems that fire, and those that have lasted long enough to be listed as pending.</summary>
     public IEnumerable<Verdict> VerdictsOf(MonitoredRegion region)
     {
-        var noteworthy = time.GetUtcNow() - AlertKeeper.Noteworthy;
+        var noteworthy = time.GetUtcNow() - Verdict.Noteworthy;
         return region.Health.Verdicts.Where(verdict => verdict.Fires || verdict.Problem.Since <= noteworthy)
             .Where(verdict => region.Id == regions.First.Id || !verdict.Problem.Info.IsOfProcess);
     }

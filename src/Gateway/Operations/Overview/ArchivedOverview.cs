@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Text.Json.Nodes;
 using Quorate.Gateway.Operations.Upgrades;
 using Quorate.Server.Platform.Stored;
@@ -6,46 +5,38 @@ using Quorate.Server.Platform.Stored;
 namespace Quorate.Gateway.Operations.Overview;
 
 /// <summary>
-/// The stored form of an <see cref="OverviewSnapshot"/>. Its rows are most of its size, so they are compressed into one
-/// member. The lists of rows in its totals are empty.
+/// The stored form of an <see cref="OverviewSnapshot"/>. One member has the rows of all sources, by their type. The
+/// lists of rows in its totals are empty.
 /// </summary>
 internal static class ArchivedOverview
 {
-    private const string RowsMember = "packedRows";
+    private const string RowsMember = "sourceRows";
 
     public static JsonObject Pack(OverviewSnapshot snapshot)
     {
-        using var packed = new MemoryStream();
-        using (var compressor = new GZipStream(packed, CompressionLevel.Optimal))
-        {
-            JsonSerializer.Serialize(compressor, snapshot.Sources.Select(RowsOf), StoredJson.Lenient);
-        }
-
-        var totals = snapshot.Compact() with { Sources = [.. snapshot.Sources.Select(each => each.WithRows((_, _) => []))] };
+        var sources = snapshot.Sources.Select(each => each.WithRows((_, _) => []));
+        var totals = snapshot.Compact() with { Sources = [.. sources] };
         var stored = JsonSerializer.SerializeToNode(totals, StoredJson.Lenient)!.AsObject();
-        stored[RowsMember] = Convert.ToBase64String(packed.ToArray());
+        stored[RowsMember] = JsonSerializer.SerializeToNode(snapshot.Sources.Select(RowsOf), StoredJson.Lenient);
         return stored;
     }
 
-    /// <summary>Whether the snapshot has whole rows. Otherwise it has only the figures of <see cref="OldOverviewRows"/>.</summary>
+    /// <summary>Otherwise it has only the figures of <see cref="OldOverviewRows"/>.</summary>
     public static bool HasWholeRows(JsonObject stored) => stored.ContainsKey(RowsMember);
 
     public static OverviewSnapshot Unpack(JsonObject stored)
     {
-        var totals = stored.DeepClone();
-        var rows = HasWholeRows(stored) ? Decompress(stored[RowsMember]!.GetValue<string>()) : OldOverviewRows.Take(totals);
+        var totals = stored.DeepClone().AsObject();
+        var rows = HasWholeRows(stored) ? Read(stored[RowsMember]!) : OldOverviewRows.Take(totals);
         var snapshot = totals.Deserialize<OverviewSnapshot>(StoredJson.Lenient)!;
         var sources = snapshot.Sources.Zip(rows, (source, own) =>
             source.WithRows((facet, _) => own.Where(row => SystemFacets.Of(row.GetType()) == facet)));
         return snapshot with { Sources = [.. sources] };
     }
 
-    private static List<List<SystemRow>> Decompress(string packed)
-    {
-        using var json = new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress);
-        return JsonSerializer.Deserialize<List<SourceRows>>(json, StoredJson.Lenient)!.ConvertAll<List<SystemRow>>(
+    private static List<List<SystemRow>> Read(JsonNode stored) =>
+        stored.Deserialize<List<SourceRows>>(StoredJson.Lenient)!.ConvertAll<List<SystemRow>>(
             rows => [.. rows.Members, .. rows.Leaders, .. rows.Locks, .. rows.Queues, .. rows.Lag, .. rows.Conflicts]);
-    }
 
     private static SourceRows RowsOf(SourceSummary source)
     {

@@ -33,7 +33,7 @@ internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Op
         ConflictRows.RowOf(conflict, detectedAt) with
         {
             Region = region,
-            State = ConflictViews.Of(conflict.Status),
-            Severity = RowSeverities.Healthy,
+            State = SystemStates.Ok,
+            Status = ConflictViews.Of(conflict.Status),
         };
 }

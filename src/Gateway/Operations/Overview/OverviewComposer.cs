@@ -40,7 +40,7 @@ internal static class OverviewComposer
         var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));
         var notReachable = (int)(nodes.Sum(each => each.NotReachable) ?? 0);
         var (dead, uncounted) = (queues.Sum(each => each.DeadLetters), (int)(queues.Sum(each => each.DeadLettersUnavailable) ?? 0));
-        var isResolved = conflicts.Worst<SystemConflict>().ToLookup(row => ConflictStatuses.All.Contains(row.State));
+        var isResolved = conflicts.Worst<SystemConflict>().ToLookup(row => row.Status is not null);
         var severities = problems.Select(group => group.Severity).Concat(sources.SelectMany(source => source.Facets.Values, (_, totals) => totals.Severity))
             .Concat(leaders.Elections.Select(totals => totals.Severity));
         return new OverviewView(

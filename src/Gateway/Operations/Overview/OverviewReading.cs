@@ -107,7 +107,11 @@ internal sealed partial class OverviewReading(
         totals = totals with { Severity = RowSeverities.Worst(own.Select(problem => problem.Severity).Append(totals.Severity)) };
         return (facet.Facet, source.System, totals.Unknown) is (SystemFacets.Conflicts, SystemView.Own, null)
             && conflictLogs.FirstOrDefault(each => each.Region == source.Region) is { } log
-            ? totals with { Conflicts = log.Counts, Rows = FacetSummarizer.Worst(facet.Facet, totals.Rows.Concat(log.Resolved)) }
+            ? totals with
+            {
+                Conflicts = log.Counts,
+                Rows = FacetSummarizer.Worst(facet.Facet, totals.Rows.Concat(log.Resolved.Where(rights.Sees))),
+            }
             : totals;
     }
 }

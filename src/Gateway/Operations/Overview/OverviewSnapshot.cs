@@ -111,7 +111,7 @@ internal sealed record SourceSummary(string System, string? Region, string Kind,
 
     /// <summary>Whether the caller may read some rows of a facet, but not all.</summary>
     public bool IsPartlyVisibleTo(Rights rights, string facet) => !IsWhollyVisibleTo(rights, facet) && (System == SystemView.Own
-        ? AreaOf(facet) is { } area && rights.PartsOf(area, AccessLevels.Read).Count > 0
+        ? PartlyGrantedIn(facet) is { } area && rights.PartsOf(area, AccessLevels.Read).Count > 0
         : facet != SystemFacets.Members && rights.ReadsPartOf(System));
 
     public SourceSummary WithoutHolders() => WithRows((_, rows) => rows.Select(PayloadViews.Hide));
@@ -139,6 +139,9 @@ internal sealed record SourceSummary(string System, string? Region, string Kind,
         Facets = Facets.ToDictionary(
             facet => facet.Key, facet => facet.Value.Unknown is { } scope ? facet.Value with { Unknown = rights.Narrow(scope) } : facet.Value),
     };
+
+    private static string? PartlyGrantedIn(string facet) =>
+        facet == SystemFacets.Conflicts ? AccessAreas.Documents : AreaOf(facet);
 }
 
 /// <summary>One facet of one source. The totals omit rows whose state is unknown.</summary>

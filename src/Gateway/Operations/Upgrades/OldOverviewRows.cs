@@ -9,14 +9,20 @@ internal static class OldOverviewRows
 {
     /// <summary>Removes the rows from a stored snapshot.</summary>
     /// <returns>The converted rows of each source.</returns>
-    public static List<List<SystemRow>> Take(JsonNode snapshot) =>
-    [
-        .. snapshot["sources"]!.AsArray().Select(source => source!["facets"]!.AsObject()
-            .SelectMany(facet => Take(facet.Key, facet.Value).Concat(Take(facet.Key, facet.Value!["elections"])))
-            .ToList()),
-    ];
+    /// <exception cref="JsonException">The snapshot is damaged.</exception>
+    public static List<List<SystemRow>> Take(JsonObject snapshot)
+    {
+        var sources = snapshot["sources"] as JsonArray ?? throw new JsonException("The member 'sources' is missing.");
+        return [.. sources.Select(source => RowsOf((source as JsonObject)?["facets"] as JsonObject ?? []).ToList())];
 
-    private static List<SystemRow> Take(string facet, JsonNode? totals)
+        static IEnumerable<SystemRow> RowsOf(JsonObject facets) =>
+            from facet in facets
+            let totals = facet.Value as JsonObject
+            from row in Take(facet.Key, totals).Concat(Take(facet.Key, totals?["elections"] as JsonObject))
+            select row;
+    }
+
+    private static List<SystemRow> Take(string facet, JsonObject? totals)
     {
         if (totals?["rows"] is not JsonArray stored)
         {
@@ -27,12 +33,22 @@ internal static class OldOverviewRows
         stored.Clear();
         return rows.ConvertAll(row => FiguresOf(facet, row) with
         {
-            State = row.Condition is null ? row.State : OldViews.StateOf(row.State, row.Condition),
+            State = StateOf(row),
             System = row.System,
             Region = row.Region,
             Severity = row.Severity,
             Problems = row.Problem is null ? null : [row.Problem],
         });
+    }
+
+    private static string StateOf(OldRow row)
+    {
+        if (ConflictStatuses.All.Contains(row.State))
+        {
+            return SystemStates.Ok;
+        }
+
+        return row.Condition is null ? row.State : OldViews.StateOf(row.State, row.Condition);
     }
 
     private static SystemRow FiguresOf(string facet, OldRow row) => facet switch
@@ -50,6 +66,7 @@ internal static class OldOverviewRows
         {
             ConflictId = row.System == SystemView.Own ? row.Id : null,
             DetectedAt = row.Since,
+            Status = ConflictStatuses.All.Contains(row.State) ? row.State : null,
         },
     };
 

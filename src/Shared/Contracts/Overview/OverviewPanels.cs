@@ -92,10 +92,7 @@ public sealed record OverviewQueues(long? Queues, long? Depth, long? DeadLetters
 /// <param name="Automatic">The number of conflicts that a strategy has resolved since <c>from</c>; null if it was not recorded.</param>
 public sealed record OverviewConflicts(long? Open, long? Automatic) : OverviewPanel<SystemConflict>
 {
-    /// <summary>
-    /// The newest conflicts that need no decision, as far as <c>rows</c> has fewer than 4. Their state is one of
-    /// <c>automatic</c>, <c>overwritten</c>, <c>resolved</c>, <c>undone</c>.
-    /// </summary>
+    /// <summary>The newest conflicts that need no decision, as far as <c>rows</c> has fewer than 4.</summary>
     public IReadOnlyList<SystemConflict> Resolved { get; init; } = [];
 
     internal override IReadOnlyList<SystemRow> Listed => [.. Rows, .. Resolved];

@@ -388,4 +388,11 @@ public sealed record SystemConflict(string Name, string Type, string State, IRea
     /// <summary>When a document conflict was detected; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? DetectedAt { get; init; }
+
+    /// <summary>
+    /// One of <see cref="ConflictStatuses"/>: what became of a document conflict that needs no decision. Only the
+    /// overview lists those. Absent for other rows.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Status { get; init; }
 }

@@ -62,7 +62,7 @@ public partial class ConflictsPage
 
     private object Version => (_changes, Store.Regions?.Stamp(Scope.Id), Summary?.Total, Summary?.Severity, Summary?.Unknown.Count);
 
-    /// <summary>The summary omits all document conflicts for a user who may read only some documents.</summary>
+    /// <summary>The summary has only the conflicts of the documents that the user may read.</summary>
     private string? Headline => ShowsOwn && !User.May(Permission.Read(AccessAreas.Documents)) ? null : Text["Conflicts.NoneOpen"];
 
     private bool ShowsBulk => View == BulkView;

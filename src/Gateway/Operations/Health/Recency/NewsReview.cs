@@ -42,7 +42,9 @@ internal static class NewsReview
                 known = known with { RetriesUntil = reported.RetriesUntil };
             }
 
-            return verdict with { Problem = problem, Note = known with { Wave = verdict.Note.Wave } };
+            // Most rounds repeat the note. The same instance spares the notebook a comparison.
+            var note = known.Wave == verdict.Note.Wave ? known : known with { Wave = verdict.Note.Wave };
+            return verdict with { Problem = problem, Note = note };
         }
 
         // A problem without an alert needs no renewal, because its news makes it eligible for one.

@@ -1,4 +1,3 @@
-using Quorate.Gateway.Operations.Alerts;
 using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Operations.Health.Resting;
@@ -165,7 +164,7 @@ internal sealed class RestingArea
         }
 
         // Only the judge remembers the start of an undated problem.
-        if (!verdict.IsDated || _judgedAt - verdict.Problem.Since < AlertKeeper.Noteworthy)
+        if (!verdict.IsDated || _judgedAt - verdict.Problem.Since < Verdict.Noteworthy)
         {
             return _judgedAt;
         }

@@ -44,7 +44,8 @@ internal static class Visibility
         { IsElection: true } => rights.Reads(AccessAreas.Elections, row.Name),
         SystemLock => rights.Reads(AccessAreas.Locks, row.Name),
         SystemQueue => rights.Reads(AccessAreas.Queues, row.Name),
-        SystemConflict => rights.Reads(AccessAreas.Documents, null) && rights.Reads(AccessAreas.Blobs, null),
+        SystemConflict => row.Name.Split('/', 2) is [var collection, var key]
+            && rights.AllowsDocument(AccessLevels.Read, collection, key),
         _ => rights.Reads(AccessAreas.Cluster, null),
     };
 
