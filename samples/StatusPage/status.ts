@@ -23,7 +23,7 @@ function view<Name extends ViewName>(name: Name, describe: (row: ViewRow<Name>) 
 
       const cells = rows.map(row => [row.region ?? "", row.system, row.name, row.state, describe(row)]);
       const table = cells.map(row => `<tr><td>${row.map(escape).join("<td>")}`).join("");
-      const gaps = missing.map(gap => `<p>${escape(gap.system)} is unknown: ${escape(gap.detail)}`).join("");
+      const gaps = missing.map(gap => `<p>${escape(gap.system)} in ${escape(gap.region)} is unknown: ${escape(gap.detail)}`).join("");
       this.html = `<h2>${name} (${rows.length} of ${total})</h2>${gaps}<table cellpadding=4>${table}</table>`;
     },
   };
@@ -34,7 +34,7 @@ const views = [
   view("leaders", row => `led by ${row.leader ?? "none"}`),
   view("locks", row => `held by ${row.holders.join(", ")}, ${row.waiters ?? "?"} waiting`),
   view("queues", row => `${row.waiting ?? "?"} waiting`),
-  view("lag", row => `${row.behind} ${row.unit} behind`),
+  view("lag", row => `${row.isAtLeast ? "at least " : ""}${row.behind} ${row.unit} behind`),
   view("conflicts", row => row.claims.join(" or ")),
 ];
 let status = "Connecting";

@@ -87,8 +87,11 @@ internal static class LagCommand
         });
     }
 
-    private static string? LagOf(SystemLag row) =>
-        row.State == SystemStates.Unknown || row.Parts is [] ? null : Bounded(row.Behind, row.IsCountCapped);
+    private static string? LagOf(SystemLag row) => row switch
+    {
+        { State: SystemStates.Unknown } or { Parts: [] } or { IsAtLeast: true, Behind: 0 } => null,
+        _ => Bounded(row.Behind, row.IsCountCapped),
+    };
 
     private static string? SecondsOf(SystemLag row) => row switch
     {

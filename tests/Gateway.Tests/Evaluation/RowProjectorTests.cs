@@ -70,6 +70,16 @@ public sealed class RowProjectorTests
         Assert.Equal((Unknown, RowSeverities.Unknown, Growing), (row.State, row.Severity, row.LastState));
     }
 
+    [Fact]
+    public void RowThatWasNotRead_HasItsAlertInItsLastState()
+    {
+        var verdict = VerdictOn(ProblemKinds.JobsUnattended, Mail.Id, null, fires: true);
+
+        var row = RowProjector.Project(Mail with { State = Unknown, LastState = Ok }, [verdict], isCurrent: false);
+
+        Assert.Equal((Unknown, Alerting), (row.State, row.LastState));
+    }
+
     private static Verdict VerdictOn(string kind, string subject, string? detail, bool fires)
     {
         var problem = new HealthProblem(kind, ProblemSeverities.Warning, subject, default, 1, detail, "", "");

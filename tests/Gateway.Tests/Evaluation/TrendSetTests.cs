@@ -68,8 +68,8 @@ public sealed class TrendSetTests
 
             var actual = set.TrackOf("q", null);
 
-            // A flat backlog is steady. Judged again, it can become undecided when its earlier swings leave the track.
-            var isSettled = actual.IsAtRest && expected.Trend is { GrowthPerSecond: null };
+            // A backlog without any flow is steady. Judged again, it could take its trend from its earlier swings.
+            var isSettled = actual.IsAtRest && expected.Points[^1].IsLike(expected.Points[^2]);
             var judged = isSettled ? (new RowTrend(0, null, 0, 0), false) : (expected.Trend, expected.MayDrain);
             Assert.Equal((seed, round, judged), (seed, round, (set.Of("q", null), actual.MayDrain)));
             Assert.True(expected.Points.SequenceEqual(actual.Points), $"The points differ in round {round} of seed {seed}.");

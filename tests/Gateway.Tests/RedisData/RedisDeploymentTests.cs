@@ -87,6 +87,24 @@ public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTes
 
     [RedisFact]
     [Trait("Category", "Slow")]
+    public async Task ReplicaThatIsPromotedByHand_LeadsTheGroupOfItsFailedPrimary()
+    {
+        RedisServer second;
+        await using (var first = await RedisServer.StartAsync())
+        {
+            second = Own(await RedisServer.StartAsync($"replicaof 127.0.0.1 {first.Port}"));
+            await AttachAsync($"{first.Address},{second.Address}");
+            await Attached.RowsAsync<SystemLeader>(rows => rows is [{ InSync.Count: 2 }]);
+        }
+
+        await Attached.RowsAsync<SystemLeader>(rows => rows is [{ Leader: null }]);
+        await second.SayAsync("REPLICAOF NO ONE");
+
+        await Attached.RowsAsync<SystemLeader>(rows => rows is [{ RejectsWrites: null } only] && only.Leader == second.Address);
+    }
+
+    [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Writes_GoToThePrimaryThatSentinelNames()
     {
         var first = Own(await RedisServer.StartAsync());

@@ -176,10 +176,16 @@ internal sealed partial class RedisTopology(ConnectionString address, RedisServe
             : head.Watched ?? (head.Slots is [] ? head.Address : string.Join(' ', head.Slots.Take(3).Select(range => $"{range.First}-{range.Last}")));
     }
 
-    /// <summary>A failed primary still belongs to its shard, which now lacks a replica.</summary>
-    private RedisNode? SuccessorOf(RedisNode server) => server is { IsUp: false, Slots: [], FormerSlots: [_, ..] }
-        ? Primaries.FirstOrDefault(primary => primary.Slots.SequenceEqual(server.FormerSlots))
-        : null;
+    /// <summary>A failed primary still belongs to its shard or group, which now lacks a replica.</summary>
+    private RedisNode? SuccessorOf(RedisNode server) => server switch
+    {
+        { IsUp: false, Slots: [], FormerSlots: [_, ..] } =>
+            Primaries.FirstOrDefault(primary => primary.Slots.SequenceEqual(server.FormerSlots)),
+
+        // A replica that was promoted by hand continues the replication stream of its primary.
+        { IsUp: false, IsCluster: false, Watched: null } => Primaries.FirstOrDefault(server.Rivals),
+        _ => null,
+    };
 
     private bool LacksAPrimary() => Primaries.Any(server => server.IsCluster)
         ? HasUnreachableSlots

@@ -191,10 +191,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             .Where(verdict => verdict.Problem.Facet == facet || SourceOf(verdict) is not null
                 || (facet, verdict.Problem.Kind) is (SystemFacets.Locks, ProblemKinds.SystemConflict))
             .Where(verdict => verdict.Fires || now - verdict.Problem.Since >= Verdict.Noteworthy)
-            .ToLookup(verdict => SourceOf(verdict) ?? RowOf(verdict.Problem));
-
-        static string? RowOf(HealthProblem problem) =>
-            problem.Kind == ProblemKinds.ElectionVacant ? SystemElection.IdOf(problem.Subject) : problem.Target.Row;
+            .ToLookup(verdict => SourceOf(verdict) ?? verdict.Problem.Target.Row);
 
         // A stream or topic has the problems of the groups that read it.
         string? SourceOf(Verdict verdict) =>

@@ -15,6 +15,13 @@ internal static class RowProjector
     public static SystemRow Project(SystemRow read, IEnumerable<Verdict> verdicts, bool isCurrent, SystemPicture? system = null)
     {
         var row = system is null ? read : AmongPeers(read, system);
+        if (row is { State: SystemStates.Unknown, LastState: { } known and not SystemStates.Unknown })
+        {
+            // The last state is the one that the row had with its alerts.
+            var earlier = Project(row with { State = known, LastState = null }, verdicts, isCurrent: true);
+            row = row with { LastState = earlier.State };
+        }
+
         var applying = verdicts.Where(verdict => Applies(verdict, row)).OrderByDescending(verdict => verdict.Fires).ToList();
         row = WithAlerts(row, applying);
         var state = StateOf(row, applying);

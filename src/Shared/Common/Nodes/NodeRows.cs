@@ -65,7 +65,8 @@ internal static class NodeRows
     private static SystemLag LagOf(NodeView node, Topology topology)
     {
         var isAway = node.Condition is NodeConditions.Down or NodeConditions.Partitioned;
-        var state = isAway || topology.HasQuorum ? NodeConditions.StateOf(node.Condition) : SystemStates.Unknown;
+        var isKnown = isAway || topology.HasQuorum || node.Condition == NodeConditions.NoQuorum;
+        var state = isKnown ? NodeConditions.StateOf(node.Condition) : SystemStates.Unknown;
         return new SystemLag(
             node.Id,
             node.Voter && node.Role != NodeRoles.Learner ? NodeRoles.Follower : NodeRoles.Learner,
@@ -87,7 +88,7 @@ internal static class NodeRows
     /// <summary>The leader still reports the progress of a node that this gateway does not reach.</summary>
     private static string SeverityOfLag(NodeView node, string state) => (state, node.LagSeconds) switch
     {
-        (SystemStates.NotReachable, null) => RowSeverities.Unknown,
+        (SystemStates.NotReachable, null) or (SystemStates.NoQuorum, _) => RowSeverities.Unknown,
         (SystemStates.NotReachable, <= 1) => RowSeverities.Healthy,
         _ => RowSeverities.Of(state),
     };

@@ -143,7 +143,13 @@ internal sealed record ProblemTarget(string? Subject, string System = SystemView
                 or ObjectKind.JobQueue => (info.Facet, Name),
             _ => (info.Facet, null),
         };
-        return this with { Kind = kind, Facet = facet, Row = name is null ? null : $"{System}/{name}" };
+        var row = name is null ? null : $"{System}/{name}";
+        if (kind == ProblemKinds.ElectionVacant && Name is not null)
+        {
+            row = SystemElection.IdOf(Name);
+        }
+
+        return this with { Kind = kind, Facet = facet, Row = row };
     }
 
     /// <summary>The form in the API. Call it on a result of <see cref="For"/>.</summary>

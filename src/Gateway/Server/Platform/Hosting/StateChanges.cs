@@ -6,7 +6,6 @@ internal sealed class StateChanges
     /// <summary>Bounds the memory of a reader that is late. That reader then reads all objects.</summary>
     private const int MaxNames = 100_000;
 
-    private const int ObjectsPerToleratedMs = 50;
     private const int MaxDriftMs = 2000;
 
     private readonly Lock _gate = new();
@@ -87,12 +86,12 @@ internal sealed class StateChanges
     }
 
     /// <summary>
-    /// The calendar drifts by about 100 ms a minute. Many objects tolerate more drift, so that reading them again has a
-    /// constant cost.
+    /// The calendar drifts by about 100 ms a minute. Each object tolerates 1 ms more, so that many objects are seldom
+    /// read and sent again.
     /// </summary>
     private bool HasDrifted(ClusterState state)
     {
-        var toleratedMs = Math.Min((state.Locks.Count + state.Queues.Count) / ObjectsPerToleratedMs, MaxDriftMs);
+        var toleratedMs = Math.Min(state.Locks.Count + state.Queues.Count, MaxDriftMs);
         return Math.Abs(state.Calendar.Ahead - _calendar.Ahead) > LeaseTime.FromMs(toleratedMs).Value;
     }
 
