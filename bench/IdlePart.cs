@@ -74,7 +74,8 @@ internal static class IdlePart
                 $"Each kind has one process, and all run together. Idle CPU is measured for {span.TotalSeconds:0} s, after {rest.TotalSeconds:0} s without a request. "
                 + $"Ten times as many objects must cost less than {MaxGrowth} times as much. A search is the CPU time of one page.",
             ],
-            new Table(["Objects", "Number", "Idle CPU, ms/s", "Growth", "Resident, MB", "Search of the view, ms", "Search of the list, ms"], rows));
+            new Table(
+                ["Objects", "Number", "Idle CPU, ms/s", "Growth", "Resident, MB", "Search of the view, ms", "Search of the list, ms"], rows));
     }
 
     private static string GrowthOf(double? factor) =>
@@ -175,7 +176,8 @@ internal static class IdlePart
     }
 
     private sealed record Kind(
-        string Name, Func<QuorateClient, string, Task> Create, Func<QuorateClient, Task> View, Func<QuorateClient, Task> List)
+        string Name, Func<QuorateClient, string, Task> Create, Func<QuorateClient, Task> View,
+            Func<QuorateClient, Task> List)
     {
         public string[] Settings { get; init; } = ["--nodes", "1"];
 

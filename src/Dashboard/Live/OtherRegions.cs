@@ -12,7 +12,8 @@ public sealed class OtherRegions(
     RegionScope own, ShownRegion shown, IOptions<DashboardOptions> options, Func<string, ILiveFeed> feeds, TimeProvider time, ILogger<LiveState> logger) : IAsyncDisposable
 {
     /// <summary>Not the items of lists: these are read as somebody looks at them.</summary>
-    private static readonly string[] Followed = [.. ConsoleTopics.All.Except([Topics.Kv, ConsoleTopics.Queues, Topics.Elections])];
+    private static readonly string[] Followed =
+        [.. ConsoleTopics.All.Except([Topics.Kv, ConsoleTopics.Queues, Topics.Elections])];
 
     /// <summary>The problems of the regions that the filter excludes.</summary>
     private readonly (string Id, LiveState Live)[] _excluded = shown.Id is not { } chosen ? [] :

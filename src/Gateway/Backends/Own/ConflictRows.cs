@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Backends.Own;
 internal sealed class ConflictRows(ClusterClient cluster)
 {
     private readonly Lock _gate = new();
-    private readonly StateChanges _changes = new(cluster, change => (change as StateEvent.ConflictChanged)?.Id);
+    private readonly StateChanges _changes = ObjectTables.ChangesOfConflicts(cluster);
     private Dictionary<string, SystemConflict> _byId = [];
     private IReadOnlyList<SystemRow> _sorted = [];
 
@@ -38,7 +38,8 @@ internal sealed class ConflictRows(ClusterClient cluster)
                 }
             }
 
-            _sorted = [.. _byId.Values.OrderBy(row => row.Name, StringComparer.Ordinal).ThenBy(row => row.ConflictId, StringComparer.Ordinal)];
+            _sorted = [.. _byId.Values.OrderBy(row => row.Name, StringComparer.Ordinal)
+                .ThenBy(row => row.ConflictId, StringComparer.Ordinal)];
             return _sorted;
         }
     }

@@ -15,18 +15,22 @@ internal sealed class LockRows(ClusterClient cluster)
     private readonly StateIndex<LockState, SystemRow> _rows =
         new(cluster, ObjectTables.Locks, row => row.Name) { Changes = { FollowsCalendar = true } };
 
-    /// <returns>In the order of the names. Without a recent deadlock, it is the same instance until a lock changes.</returns>
+    /// <returns>
+    /// In the order of the names. Without a recent deadlock, it is the same instance until a lock changes.
+    /// </returns>
     public IReadOnlyList<SystemRow> Read(DateTimeOffset now)
     {
         var rows = _rows.Read((item, state) => RowOf(LockViews.Of(item, state.Calendar)));
-        var marked = LastByLock(now).Select(each => (each.Key, (SystemRow?)Mark(rows.Find(each.Key), each.Key, each.Value)));
+        var marked = LastByLock(now)
+            .Select(each => (each.Key, (SystemRow?)Mark(rows.Find(each.Key), each.Key, each.Value)));
         return rows.With(marked).Values;
     }
 
     private static SystemLock RowOf(LockView view)
     {
         var expiresAt = view.Holders.Min(each => each.ExpiresAt);
-        var row = SystemLock.Of(view.Name, "lock", [.. view.Holders.Select(each => each.Owner)], view.Waiters.Count, expiresAt);
+        var row =
+            SystemLock.Of(view.Name, "lock", [.. view.Holders.Select(each => each.Owner)], view.Waiters.Count, expiresAt);
         return row with { System = SystemView.Own, Lock = view };
     }
 

@@ -48,8 +48,12 @@ internal sealed class OwnCluster(
         return Task.CompletedTask;
     }
 
-    /// <summary>Returns the rows of a facet's locks, queues, elections or conflicts, before health problems are applied.</summary>
-    /// <returns>In the order of the names. A row remains the same instance until it changes, and so does the list.</returns>
+    /// <summary>
+    /// Returns the rows of a facet's locks, queues, elections or conflicts, before health problems are applied.
+    /// </summary>
+    /// <returns>
+    /// In the order of the names. A row remains the same instance until it changes, and so does the list.
+    /// </returns>
     public IReadOnlyList<SystemRow> Objects(string facet) => facet switch
     {
         _ when cluster.IsReplaying => [],

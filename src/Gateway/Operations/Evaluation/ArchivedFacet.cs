@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Quorate.Gateway.Backends.Own;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Stored;
 
 namespace Quorate.Gateway.Operations.Evaluation;
@@ -11,6 +12,8 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
     public const int MaxRows = 10_000;
 
     private const int MaxProblems = 1000;
+
+    private static readonly Memo<string, List<SystemRow>> WorstObjects = new();
 
     public static ArchivedFacet Unpack(string facet, byte[] packed) => facet switch
     {
@@ -46,17 +49,23 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
             UnknownReasons.Partial,
             "The archive has only basic values for that time: no states, and no rows of attached systems but job queues.",
             past.At);
-        return new(new FacetState(facet, [.. located.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)], [scope], [], []), past.Topology);
+        return new(new FacetState(facet, [.. located
+            .OrderBy(FacetState.KeyOf, StringComparer.Ordinal)], [scope], [], []), past.Topology);
     }
 
     /// <summary>Returns compressed JSON with the worst <see cref="MaxRows"/> rows. Each system that loses rows is listed as incomplete.</summary>
     public byte[] Pack(DateTimeOffset at)
     {
-        var rows = WorstFirst(State.Rows.Where(row => !row.IsElection));
-        var elections = WorstFirst(State.Rows.Where(row => row.IsElection));
+        // One more row than fits shows that its region has lost rows.
+        var objects = State.Parts.Objects.SelectMany(
+            all => WorstObjects.Of(all, State.Facet, () => [.. WorstFirst(all).Take(MaxRows + 1)]));
+        var candidates = State.Parts.Others.Concat(objects);
+        var rows = WorstFirst(candidates.Where(row => !row.IsElection));
+        var elections = WorstFirst(candidates.Where(row => row.IsElection));
         var cap = FormattableString.Invariant($"Only the worst {MaxRows:N0} rows were archived.");
         var capped = rows.Skip(MaxRows).Concat(elections.Skip(MaxRows))
-            .Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
+            .DistinctBy(row => (row.System, row.Region))
+            .Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at));
         var stored = new Stored<object>(
             State.Facet,
             [.. rows.Take(MaxRows).Select(row => WithoutTrend(QueueRows.WithAge(row, at))).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],

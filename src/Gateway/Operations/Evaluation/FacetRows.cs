@@ -61,7 +61,9 @@ internal sealed class FacetRows : IReadOnlyList<SystemRow>
 
     private static bool Precedes(SystemRow row, string key) => string.CompareOrdinal(FacetState.KeyOf(row), key) < 0;
 
-    /// <summary>The keys of a cluster's objects share a prefix. Only the objects of other regions sort between them.</summary>
+    /// <summary>
+    /// The keys of a cluster's objects share a prefix. Only the objects of other regions sort between them.
+    /// </summary>
     private IEnumerable<SystemRow> Joined()
     {
         if (Objects is not [var objects])

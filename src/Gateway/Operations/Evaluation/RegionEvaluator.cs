@@ -87,7 +87,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     {
         var watch = readers is [var first, ..] ? systems.Find(first.System) : null;
         var unknown = watch is null ? null : UnknownOf(watch, SystemFacets.Lag);
-        return [.. Evaluate(readers, unknown, VerdictsOf(health.Latest, SystemFacets.Lag), watch?.Picture).Cast<SystemLag>()];
+        return [.. Evaluate(readers, unknown, VerdictsOf(health.Latest, SystemFacets.Lag), watch?.Picture)
+            .Cast<SystemLag>()];
     }
 
     private FacetState Evaluate(string facet, Cached cached)

@@ -79,7 +79,9 @@ internal sealed class ViewReadings<TRow>(Action<IEnumerable<SystemRow>, HttpCont
         return new(new RowIdentity(row.Id, row.Region), BitConverter.ToUInt128(hash));
     }
 
-    /// <summary>Removes what advances although the object is idle: an age, the time of its poll, and a flat history.</summary>
+    /// <summary>
+    /// Removes what advances although the object is idle: an age, the time of its poll, and a flat history.
+    /// </summary>
     private static SystemRow WithoutClock(SystemRow row) => row switch
     {
         SystemQueue queue => queue with

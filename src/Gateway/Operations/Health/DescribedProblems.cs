@@ -2,7 +2,9 @@ using Quorate.Gateway.Operations.Health.Recency;
 
 namespace Quorate.Gateway.Operations.Health;
 
-/// <summary>Turns findings into problems. A problem remains the same instance while its finding and its rule are unchanged.</summary>
+/// <summary>
+/// Turns findings into problems. A problem remains the same instance while its finding and its rule are unchanged.
+/// </summary>
 internal sealed class DescribedProblems
 {
     private readonly Dictionary<ProblemKey, Described> _known = [];

@@ -178,7 +178,8 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
         finally
         {
             intake.Add(
-                RecordRow.Of(RecordKinds.Overview, regions.First.Id, snapshot.At, gateway.Value, ArchivedOverview.Pack(snapshot)),
+                RecordRow.Of(RecordKinds.Overview, regions.First.Id, snapshot.At, gateway.Value,
+                    ArchivedOverview.Pack(snapshot)),
                 RecordRow.Of(RecordKinds.OverviewSamples, regions.First.Id, snapshot.At, gateway.Value, samples));
         }
     }

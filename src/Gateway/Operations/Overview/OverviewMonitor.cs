@@ -139,7 +139,8 @@ internal sealed partial class OverviewMonitor(
 
     /// <summary>Grows with every change to what the panels show of the regions in this process.</summary>
     private long Version() => Interlocked.Read(ref _objectChanges)
-        + regions.Served.Select(region => services.Of(region).GetRequiredService<ChangeFeed>()).Sum(feed => Followed.Sum(topic => feed.Find(topic)!.Version));
+        + regions.Served.Select(region => services.Of(region).GetRequiredService<ChangeFeed>())
+            .Sum(feed => Followed.Sum(topic => feed.Find(topic)!.Version));
 
     private void NoteChange(MirrorChange change)
     {

@@ -39,10 +39,12 @@ internal sealed partial class OverviewReading(
         return new(at, regions, [.. SystemFacets.All.Select(facet => new FacetState(facet, [], unknown, [], []))], [], [], hasData: true);
     }
 
-    public OverviewSnapshot SnapshotFor(Rights rights) => _snapshots.GetOrAdd(FacetState.GrantsOf(rights), _ => new(() => Summarize(rights))).Value;
+    public OverviewSnapshot SnapshotFor(Rights rights) =>
+        _snapshots.GetOrAdd(FacetState.GrantsOf(rights), _ => new(() => Summarize(rights))).Value;
 
     public OverviewView ViewFor(Rights rights, OverviewFilter filter) =>
-        _views.GetOrAdd((FacetState.GrantsOf(rights), filter), _ => new(() => OverviewComposer.Compose(SnapshotFor(rights), History, filter, rights))).Value;
+        _views.GetOrAdd((FacetState.GrantsOf(rights), filter),
+            _ => new(() => OverviewComposer.Compose(SnapshotFor(rights), History, filter, rights))).Value;
 
     /// <summary>An unreachable region also hides the external systems that it monitors.</summary>
     private static UnknownScope? UnknownOf(FacetState facet, SourceSummary source) =>
@@ -93,7 +95,8 @@ internal sealed partial class OverviewReading(
             resting.Count == 0 ? [] : Counted.Of(resting, key, () => CountedProblem.Compact(Visible(resting)));
     }
 
-    private FacetTotals Total(FacetState facet, SourceSummary source, RowTotals rows, IEnumerable<HealthProblem> firing, Rights rights)
+    private FacetTotals Total(FacetState facet, SourceSummary source, RowTotals rows,
+        IEnumerable<HealthProblem> firing, Rights rights)
     {
         var totals = rows.Of(source, UnknownOf(facet, source));
         if (!source.IsWhollyVisibleTo(rights, facet.Facet) && !source.IsPartlyVisibleTo(rights, facet.Facet))

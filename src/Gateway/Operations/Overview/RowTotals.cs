@@ -3,7 +3,9 @@ using Quorate.Server.Platform.Hosting;
 
 namespace Quorate.Gateway.Operations.Overview;
 
-/// <summary>Counts the rows of one facet by source. The totals of a cluster's objects are kept until one changes.</summary>
+/// <summary>
+/// Counts the rows of one facet by source. The totals of a cluster's objects are kept until one changes.
+/// </summary>
 internal sealed class RowTotals(string facet, FacetRows rows)
 {
     private static readonly Memo<(string System, UnknownScope? Unknown), FacetTotals> OfObjects = new();
@@ -17,7 +19,8 @@ internal sealed class RowTotals(string facet, FacetRows rows)
     public FacetTotals Of(SourceSummary source, UnknownScope? unknown)
     {
         var totals = Count(_others[(source.System, source.Region)], unknown);
-        var objects = rows.Objects.FirstOrDefault(each => (each[0].System, each[0].Region) == (source.System, source.Region));
+        var objects = rows.Objects.FirstOrDefault(
+            each => (each[0].System, each[0].Region) == (source.System, source.Region));
         if (objects is null)
         {
             return totals;

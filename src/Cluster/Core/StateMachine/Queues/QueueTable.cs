@@ -140,7 +140,8 @@ public sealed class QueueTable : StateTable
         _ => null,
     };
 
-    internal override long? Measure(StateItem item) => Get(item.Name)?.Measure(item) + (item.Kind == ItemKind.Whole ? Upkeep : 0);
+    internal override long? Measure(StateItem item) =>
+        Get(item.Name)?.Measure(item) + (item.Kind == ItemKind.Whole ? Upkeep : 0);
 
     private QueueResult Configure(QueueConfigure configure, in ApplyContext context)
     {

@@ -32,5 +32,6 @@ public partial class BoardPanel
     private static (string, string, string, double?, string?) Shown(SystemRow row) =>
         (row.Id, row.State, row.Severity, RowFigures.SizeOf(row), (row as SystemLeader)?.Leader);
 
-    private static OverviewPanel WithoutLists(OverviewPanel panel) => panel.WithoutRows() with { Unknown = [], Trend = null };
+    private static OverviewPanel WithoutLists(OverviewPanel panel) =>
+        panel.WithoutRows() with { Unknown = [], Trend = null };
 }

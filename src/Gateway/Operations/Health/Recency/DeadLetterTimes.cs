@@ -50,7 +50,9 @@ internal sealed class DeadLetterTimes(int step = 20_000)
         return known.Times;
     }
 
-    /// <summary>Whether the times of a queue need another call of <see cref="Of"/>, even if the queue does not change.</summary>
+    /// <summary>
+    /// Whether the times of a queue need another call of <see cref="Of"/>, even if the queue does not change.
+    /// </summary>
     public bool IsReading(string queue) =>
         _queues.TryGetValue(queue, out var known) && (known.Running is not null || known.Complete?.Began != known.Seen);
 

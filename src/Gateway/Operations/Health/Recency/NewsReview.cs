@@ -16,7 +16,8 @@ internal static class NewsReview
         HealthRule rule, Verdict verdict, Finding found, AlertView? firing, ProblemNote? stored, DateTimeOffset now)
     {
         var renewedAt = WrongClock.UnlessAhead(firing?.Problem.RenewedAt, now);
-        var problem = verdict.Problem.RenewedAt == renewedAt ? verdict.Problem : verdict.Problem with { RenewedAt = renewedAt };
+        var problem = verdict.Problem.RenewedAt == renewedAt
+            ? verdict.Problem : verdict.Problem with { RenewedAt = renewedAt };
         var cause = AlertGrades.CauseOf(problem);
         var reported = verdict.Note with { At = now, WavesUntil = verdict.Note.Wave?.Since, Cause = cause };
         var isRetried = RetryWave.IsIn(problem);

@@ -10,9 +10,11 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
 {
     public const int MaxDocuments = 20;
 
-    /// <summary>A scan reads all conflicts, so it is repeated only this often while their numbers stay the same.</summary>
+    /// <summary>A scan reads all conflicts, so a change that keeps their numbers causes one only this often.</summary>
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(10);
 
+    private List<StateChanges>? _changes;
+    private bool _hasChanged;
     private Facts _facts = new([]);
     private (int Open, int All) _counts;
     private DateTimeOffset _scannedAt;
@@ -28,7 +30,9 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
         var sizes = served.ConvertAll(
             each => each.Cluster.Peek(state => (state.Regions.Conflicts.Open, state.Regions.Conflicts.Count)));
         var counts = (sizes.Sum(each => each.Open), sizes.Sum(each => each.Count));
-        if (counts != _counts || (now - _scannedAt).Duration() >= ScanInterval)
+        _changes ??= served.ConvertAll(each => ObjectTables.ChangesOfConflicts(each.Cluster));
+        _hasChanged |= _changes.ConvertAll(each => each.Take()).Exists(ids => ids is not { Count: 0 });
+        if (counts != _counts || (_hasChanged && (now - _scannedAt).Duration() >= ScanInterval))
         {
             var blocked = served.SelectMany(BlockedIn).DistinctBy(each => (each.Document.Collection, each.Document.Key))
                 .ToList();
@@ -39,6 +43,7 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
             };
             _counts = counts;
             _scannedAt = now;
+            _hasChanged = false;
         }
 
         return _facts;

@@ -34,4 +34,8 @@ internal static class ObjectTables
         (state, name) => state.Elections.Get(name),
         (state, after) => state.Elections.Range("", after),
         election => election.Name);
+
+    /// <summary>Follows the conflicts, by their ids.</summary>
+    public static StateChanges ChangesOfConflicts(ClusterClient cluster) =>
+        new(cluster, change => (change as StateEvent.ConflictChanged)?.Id);
 }

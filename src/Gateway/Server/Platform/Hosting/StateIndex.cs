@@ -5,7 +5,8 @@ namespace Quorate.Server.Platform.Hosting;
 /// It reads the mirror in steps, between which writes continue.
 /// </summary>
 /// <param name="nameOf">The name of a value's object.</param>
-internal sealed class StateIndex<TItem, TValue>(ClusterClient cluster, ObjectTable<TItem> table, Func<TValue, string> nameOf)
+internal sealed class StateIndex<TItem, TValue>(
+    ClusterClient cluster, ObjectTable<TItem> table, Func<TValue, string> nameOf)
     where TItem : class
     where TValue : class
 {
@@ -77,6 +78,7 @@ internal sealed class StateIndex<TItem, TValue>(ClusterClient cluster, ObjectTab
         }
         while (after is not null);
         var values = found.ConvertAll(value => Kept(value)!);
-        return values.SequenceEqual(_values.Values, ReferenceEqualityComparer.Instance) ? _values : new([.. values], nameOf);
+        return values.SequenceEqual(_values.Values, ReferenceEqualityComparer.Instance)
+            ? _values : new([.. values], nameOf);
     }
 }

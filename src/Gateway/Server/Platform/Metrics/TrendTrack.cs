@@ -82,7 +82,9 @@ internal sealed record TrendTrack
     public bool IsAboutToEnd => Points is [.., var last]
         && Array.Exists(Points, point => last.At - point.At <= 120 && point.Value > 2 * last.Value);
 
-    /// <summary>Whether further equal readings only move the last point, because nothing has flowed for long enough.</summary>
+    /// <summary>
+    /// Whether further equal readings only move the last point, because nothing has flowed for long enough.
+    /// </summary>
     public bool IsAtRest => !IsInterrupted
         && Judged is { GrowthPerSecond: 0, InPerSecond: null or 0, OutPerSecond: null or 0 }
         && Points is [.., var before, { FollowsGap: false } last] && before.IsLike(last);

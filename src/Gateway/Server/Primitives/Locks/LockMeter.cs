@@ -39,7 +39,8 @@ internal sealed class LockMeter(ClusterClient cluster, PinnedObjects pinned, Tim
         var top = new Derived<SortedByName<LockState>, List<LockState>>(all =>
         [
             .. all.Values.OrderByDescending(item => item.Waits.Count)
-                .ThenBy(item => item.Holds.Min(hold => (long?)hold.AcquiredAt.UnixMs) ?? long.MaxValue).Take(TopObjects.Count),
+                .ThenBy(item => item.Holds.Min(hold => (long?)hold.AcquiredAt.UnixMs) ?? long.MaxValue)
+                    .Take(TopObjects.Count),
         ]);
         return () => top.Of(locks.Read((item, _) => item))
             .Where(item => item.Waits.Count > 0 || HeldSeconds(item, time) >= LongHoldSeconds).Select(item => item.Name);

@@ -49,7 +49,8 @@ internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, Ti
     {
         var sizes = new StateIndex<MessageQueue, Size>(cluster, ObjectTables.Queues, size => size.Name);
         var top = new Derived<SortedByName<Size>, List<string>>(
-            all => [.. all.Values.OrderByDescending(size => size.Messages).Take(TopObjects.Count).Select(size => size.Name)]);
+            all => [.. all.Values.OrderByDescending(size => size.Messages).Take(TopObjects.Count)
+                .Select(size => size.Name)]);
         return () => top.Of(sizes.Read((queue, _) => SizeOf(queue)));
     }
 

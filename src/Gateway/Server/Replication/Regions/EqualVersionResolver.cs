@@ -37,26 +37,29 @@ internal sealed class EqualVersionResolver(RegionSet regions, TimeProvider time)
 
     private async Task WatchAsync(Region region, CancellationToken cancel)
     {
-        HashSet<VersionSet> compared = [];
+        var changes = ObjectTables.ChangesOfConflicts(region.Cluster);
         using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(cancel))
         {
-            var open = region.Cluster.Peek(state => state.Regions.Conflicts.Open == 0
-                ? []
-                : state.Regions.Conflicts.All().Where(conflict => conflict is { Live: not null, Status: ConflictStatus.Open, Last: null }).ToList());
+            var changed = region.Cluster.Peek(state => Changed(state.Regions.Conflicts, changes.Take()));
+            var equal = changed.FindAll(conflict => conflict is { Live: not null, Status: ConflictStatus.Open, Last: null }
+                && WriterId.RegionOf(conflict.Versions.Latest.Region) == region.Id
+                && AreEqual(conflict.Versions));
             try
             {
-                foreach (var conflict in open.Where(each => !compared.Contains(each.Versions) && WriterId.RegionOf(each.Versions.Latest.Region) == region.Id))
+                foreach (var conflict in equal)
                 {
-                    await (AreEqual(conflict.Versions) ? ResolveAsync(region.Cluster, conflict, cancel) : Task.CompletedTask);
+                    await ResolveAsync(region.Cluster, conflict, cancel);
                 }
-
-                compared = [.. open.Select(conflict => conflict.Versions)];
             }
             catch (ClusterUnavailableException)
             {
                 // The next tick tries again.
+                equal.ForEach(conflict => changes.Add(conflict.Id));
             }
         }
+
+        static List<Conflict> Changed(ConflictTable table, HashSet<string>? ids) =>
+            [.. ids?.Select(table.Get).OfType<Conflict>() ?? table.All()];
     }
 }
