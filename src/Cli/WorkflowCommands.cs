@@ -19,6 +19,7 @@ internal static class WorkflowCommands
     private static readonly Option<bool> AsString = Flag<bool>("--string", "Send the value as a string, even if it is valid JSON.");
     private static readonly Option<bool> DryRun = Flag<bool>("--dry-run", "Validate the definition without storing it.");
     private static readonly Option<string> Id = Flag<string>("--id", "The run id. Repeating an id and its input starts no second run. Default: generated.");
+    private static readonly Option<long?> Version = Flag<long?>("--workflow-version", "The version of the definition. Default: the current one.");
     private static readonly Option<string[]> Proposals = Flag<string[]>("--proposal", "STEP=ID: the change proposal that a step waits for. Repeatable.");
     private static readonly Option<bool> Wait = Flag<bool>("--wait", "Wait until the run ends. Exits with 1 unless it completes.");
     private static readonly Option<bool> Definitions = Flag<bool>("--definitions", "List the definitions instead of the runs.");
@@ -31,7 +32,7 @@ internal static class WorkflowCommands
     {
         new Command("put", "Creates or updates a definition. Existing runs keep their version.") { Name, Source, DryRun, IfDefinition }
             .Runs(PutAsync),
-        new Command("start", "Starts a run, and prints its id.") { Name, Input, Id, AsString, Proposals, Wait }.Runs(StartAsync),
+        new Command("start", "Starts a run, and prints its id.") { Name, Input, Id, Version, AsString, Proposals, Wait }.Runs(StartAsync),
         new Command("list", "Lists runs or definitions.") { Prefix, Status, Definitions }.Runs(ListAsync),
         new Command("show", "Shows a definition, or a run and its steps.") { Name, OptionalRun }.Runs(ShowAsync),
         new Command("signal", "Sends a signal to a step of a run.") { Name, Run, Step, Payload, AsString }.Runs(SignalAsync),
@@ -54,12 +55,23 @@ internal static class WorkflowCommands
         var request = JsonElement.Parse($"{{{string.Join(',', members)}}}");
         var stored = await call.ClientIf(IfDefinition)
             .PutWrittenWorkflowAsync(call.Get(Name), request, call.Get(DryRun), call.Reason, call.Stop);
+        if (stored.ReplacedBy is { } current)
+        {
+            throw new ExitException(
+                Exit.Failed,
+                $"This is version {stored.Version}, which version {current} has replaced. Nothing was changed. "
+                + "To restore it, pass --if-revision with the revision from 'quorate workflow show -o json'.");
+        }
+
         call.Print(stored, call.Get(DryRun) ? "The definition is valid." : $"Version {stored.Version}.");
     }
 
     private static async Task StartAsync(Call call)
     {
-        var request = new StartRunRequest(call.Get(Id), await ValueAsync(call, Input), ProposalsOf(call.Get(Proposals) ?? []));
+        var request = new StartRunRequest(call.Get(Id), await ValueAsync(call, Input), ProposalsOf(call.Get(Proposals) ?? []))
+        {
+            Version = call.Get(Version),
+        };
         var run = await call.Client.StartRunAsync(call.Get(Name), request, call.Reason, call.Stop);
         if (!run.Changed)
         {

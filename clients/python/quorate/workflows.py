@@ -3,7 +3,7 @@
 import json
 import math
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from threading import Event
@@ -71,10 +71,12 @@ Handler = Callable[[api.WorkflowTask, Cancellation], object]
 class Workflows(Loops):
     def start_run(
         self, workflow: str, input: object = None, *, run_id: str | None = None,
-        proposals: dict[str, int] | None = None, headers: Mapping[str, str] | None = None,
+        proposals: dict[str, int] | None = None, version: int | None = None, headers: Mapping[str, str] | None = None,
     ) -> api.RunResponse:
         """Starts a run. Repeating `run_id` with the same input starts no second one."""
         body = api.StartRunRequest(id=run_id, input=input, proposals=proposals)
+        if version is not None:
+            body["version"] = version
         return cast(api.RunResponse, self.request("POST", f"workflows/{segment(workflow)}/runs", body, headers=headers))
 
     def signal_run(
@@ -107,9 +109,14 @@ class Workflows(Loops):
 
     def work(
         self, queue: str, handle: Handler, *, stop: Event | None = None, lease: float = TTL,
-        name: str | None = None, finish_on_stop: bool = False,
+        name: str | None = None, finish_on_stop: bool = False, steps: Sequence[str] | None = None,
     ) -> None:
-        """Executes the tasks of a task queue, one at a time, until `stop` is set. The handler returns the output."""
+        """Executes the tasks of a task queue, one at a time, until `stop` is set. The handler returns the output.
+
+        With `steps`, the worker receives only the tasks and compensations of those steps.
+        """
+        if isinstance(steps, str):
+            raise TypeError("steps must be a list of names.")
         if is_deferred_function(handle):
             raise TypeError(NOT_ASYNC)
         stop = stop or Event()
@@ -117,6 +124,8 @@ class Workflows(Loops):
         report = OutageLog(f"Working on {queue!r}")
         worker = _Worker(self, f"task-queues/{segment(queue)}", lease, stop, interruption, report, os.getpid())
         request = api.TakeTaskRequest(worker=identity() if name is None else name, leaseMs=ms(lease, "lease"))
+        if steps is not None:
+            request["steps"] = list(steps)
         for response, asked_at in self._poll(report, f"{worker.path}/take", request, stop, is_outage):
             if response["task"] is not None:
                 worker.execute(response["task"], asked_at, handle)

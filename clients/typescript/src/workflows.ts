@@ -27,7 +27,7 @@ export class PermanentFailureError extends Error {
   override readonly name = "PermanentFailureError";
 }
 
-export interface StartRunOptions extends RequestOptions, Pick<api.StartRunRequest, "id" | "proposals"> {}
+export interface StartRunOptions extends RequestOptions, Pick<api.StartRunRequest, "id" | "proposals" | "version"> {}
 
 export interface WorkOptions extends LoopOptions {
   /** How long a task stays with a worker that has died. Default 30,000. */
@@ -36,6 +36,8 @@ export interface WorkOptions extends LoopOptions {
   name?: string;
   /** Whether a stop leaves the signal of a running handler unaborted. Default false. */
   finishOnStop?: boolean;
+  /** The steps that the handler knows. The worker receives only their tasks and compensations. Default: all. */
+  steps?: string[];
 }
 
 type Handler = (task: api.WorkflowTask, signal: AbortSignal) => unknown;
@@ -64,8 +66,8 @@ const RELEASE: Outcome = { operation: "release" };
 export class Workflows extends Locks {
   /** Starts a run. Repeating `id` with the same input starts no second one. */
   async startRun(workflow: string, input?: unknown, options: StartRunOptions = {}): Promise<api.RunResponse> {
-    const request = requestOptions(options, "id", "proposals");
-    const body: api.StartRunRequest = { id: options.id, input, proposals: options.proposals };
+    const request = requestOptions(options, "id", "proposals", "version");
+    const body: api.StartRunRequest = { id: options.id, input, proposals: options.proposals, version: options.version };
     return this.request("POST", `workflows/${segment(workflow)}/runs`, body, request);
   }
 
@@ -92,7 +94,7 @@ export class Workflows extends Locks {
 
   /** Executes the tasks of a task queue, one at a time, until the signal is aborted. The handler returns the output. */
   async work(queue: string, handle: Handler, options: WorkOptions = {}): Promise<void> {
-    checkOptions(options, ["leaseMs", "name", "finishOnStop", ...LOOP]);
+    checkOptions(options, ["leaseMs", "name", "finishOnStop", "steps", ...LOOP]);
     rejectGeneratorFunction(handle);
     const { leaseMs = TTL_MS, name = identity(), onError = this.onError, signal, finishOnStop = false } = options;
     const report = reporter(`Working on '${queue}'`, onError);
@@ -100,7 +102,7 @@ export class Workflows extends Locks {
     const reportFailure = (error: unknown) => reporter(`Working on '${queue}'`, onError)(error);
     const interruption = finishOnStop ? undefined : signal;
     const worker = { path, handle, leaseMs, stop: signal, interruption, report, reportFailure };
-    const request: api.TakeTaskRequest = { worker: name, leaseMs };
+    const request: api.TakeTaskRequest = { worker: name, leaseMs, steps: options.steps };
     const polling = { report, signal, isOutage, graceMs: TAKE_AFTER_STOP_MS };
     for await (const { answer, askedAt } of this.pollForWork<api.TakeTaskResponse>(`${path}/take`, request, polling)) {
       if (answer.task) await this.#execute(worker, answer.task, askedAt);

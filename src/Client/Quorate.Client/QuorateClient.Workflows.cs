@@ -12,7 +12,10 @@ public sealed partial class QuorateClient
     /// <exception cref="QuorateException"><c>workflow_not_found</c>.</exception>
     public Task<WorkflowView> GetWorkflowAsync(string name, CancellationToken cancellation = default) => GetAsync<WorkflowView>(Routes.Workflow(name), cancellation);
 
-    /// <summary>Defines a workflow for the runs that start from now on. The same definition again changes nothing, so every start of an application may call it.</summary>
+    /// <summary>
+    /// Defines a workflow for the runs that start from now on. The current definition changes nothing, and neither does
+    /// one that it has replaced. Every start of an application may therefore call this, also that of an old version.
+    /// </summary>
     public Task<WorkflowView> PutWorkflowAsync(string name, WorkflowDefinition definition, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<WorkflowView>(PutSettings(Routes.Workflow(name), definition, reason), cancellation);
 

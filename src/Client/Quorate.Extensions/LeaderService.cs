@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Quorate.Extensions;
 
 /// <summary>
-/// A background service that works in one replica at a time: by default, the one that holds a lock. The others wait in its
+/// A background service that works in one replica at a time: the leader of an election by default. The others wait in its
 /// queue.
 /// </summary>
 /// <param name="name">Of the lock or election.</param>
@@ -13,8 +13,8 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
 {
     private readonly LockOptions _options = OptionsFor(ttl ?? TimeSpan.FromSeconds(15));
 
-    /// <summary>Must be the same for all candidates, in every language; default: a lock.</summary>
-    public LeaderPrimitive Primitive { get; init; }
+    /// <summary>Default: an election.</summary>
+    public LeaderPrimitive Primitive { get; init; } = LeaderPrimitive.Election;
 
     /// <summary>Called once in each term. If it returns early this replica stays the leader; if it throws, that is logged and the next in line leads.</summary>
     /// <param name="term">Its <see cref="LockHandle.Fence"/> guards writes against a leader that was paused.</param>

@@ -33,10 +33,10 @@ public static class QuorateExtensions
     /// <summary>In place of <c>AddHostedService</c>: the service runs only in the replica that leads, as a new instance in each term. <see cref="LeaderService"/> explains the arguments.</summary>
     public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(this IServiceCollection services, string name, TimeSpan? ttl = null)
         where TService : class, IHostedService =>
-        services.AddLeaderService<TService>(name, LeaderPrimitive.Lock, ttl);
+        services.AddLeaderService<TService>(name, LeaderPrimitive.Election, ttl);
 
 #pragma warning disable RS0026 // The required primitive distinguishes the overloads.
-    /// <summary>The same with a choice of primitive, which must be that of all other candidates for the name.</summary>
+    /// <summary>The same with a choice of primitive.</summary>
     public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
         this IServiceCollection services, string name, LeaderPrimitive primitive, TimeSpan? ttl = null)
         where TService : class, IHostedService =>

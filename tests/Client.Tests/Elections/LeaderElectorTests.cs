@@ -49,7 +49,7 @@ public sealed class LeaderElectorTests(BackendServers servers)
     public async Task Elector_LockTakenAway_IsToldAndStandsAgain(string name)
     {
         await using var backend = servers.Open(name);
-        await using var elector = new LeaderElector(backend, _lock, Options, _clock);
+        await using var elector = new LeaderElector(backend, _lock, Options with { Primitive = LeaderPrimitive.Lock }, _clock);
         elector.Start();
         var first = await LeadsAsync(elector);
 

@@ -37,6 +37,24 @@ public sealed class LeaderPrimitiveTests(MethodGateway shared) : MethodTestBase(
     }
 
     [Fact]
+    public async Task LockAndElection_OfOneName_TakeTurns_WithIncreasingTokens()
+    {
+        var first = await Client.AcquireLockAsync(Name, new("old", TtlMs: HourMs));
+        Assert.True(await Client.CampaignAsync(Name, new("new", TtlMs: HourMs)) is { Elected: false, Leader: "old" });
+        var campaign = Client.CampaignAsync(Name, new("new", TtlMs: HourMs, WaitMs: 60_000));
+
+        await Client.ForceReleaseLockAsync(Name);
+        await campaign;
+        var term = (await Client.CampaignAsync(Name, new("new", TtlMs: HourMs))).FencingToken;
+        await RejectedAsync(ErrorCodes.LockHeld, Client.AcquireLockAsync(Name, new("old", TtlMs: HourMs, WaitMs: 200)));
+        var waiting = Client.AcquireLockAsync(Name, new("old", TtlMs: HourMs, WaitMs: 60_000));
+        await RejectedAsync(ErrorCodes.LockHeld, Client.AcquireLockAsync(Name, new("third", TtlMs: HourMs, WaitMs: 200)));
+
+        await Client.ResignAsync(Name, new("new"));
+        Assert.True(first.FencingToken < term && term < (await waiting).FencingToken);
+    }
+
+    [Fact]
     public async Task Elector_OnABackendWithoutElections_DoesNotFallBackToALock()
     {
         await using var elector = new LeaderElector(new MemorySyncBackend(), Name, Election);
@@ -63,10 +81,10 @@ public sealed class LeaderPrimitiveTests(MethodGateway shared) : MethodTestBase(
     }
 
     [Fact]
-    public async Task AddLeaderService_WithAnElection_LeadsIt()
+    public async Task AddLeaderService_ByDefault_LeadsAnElection()
     {
         await using var services = new ServiceCollection().AddSingleton(Client)
-            .AddLeaderService<Idle>(Name, LeaderPrimitive.Election).BuildServiceProvider();
+            .AddLeaderService<Idle>(Name).BuildServiceProvider();
         var service = services.GetRequiredService<IHostedService>();
 
         await service.StartAsync(default);

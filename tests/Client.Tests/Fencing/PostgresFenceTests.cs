@@ -19,6 +19,29 @@ public sealed class PostgresFenceTests(PostgresServer server) : IClassFixture<Po
     public Task DisposeAsync() => Task.CompletedTask;
 
     [PostgresFact]
+    public async Task Install_BySeveralInstancesAtOnce_Succeeds()
+    {
+        for (var round = 0; round < 5; round++)
+        {
+            var schema = $"s{Guid.NewGuid():N}";
+            await using var create = server.Source!.CreateCommand($"CREATE SCHEMA {schema}");
+            await create.ExecuteNonQueryAsync();
+
+            var installed = Enumerable.Range(0, 4).Select(_ => InstallAsync(schema));
+
+            Assert.Null(await Record.ExceptionAsync(() => Task.WhenAll(installed)));
+        }
+
+        async Task InstallAsync(string schema)
+        {
+            await using var connection = await server.Source!.OpenConnectionAsync();
+            await using var use = new NpgsqlCommand($"SET search_path = {schema}", connection);
+            await use.ExecuteNonQueryAsync();
+            await PostgresFence.InstallAsync(connection);
+        }
+    }
+
+    [PostgresFact]
     public async Task Check_NewestToken_LetsTheTransactionWrite()
     {
         await WriteAsync(7, "first");

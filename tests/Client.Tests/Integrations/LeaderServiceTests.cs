@@ -28,7 +28,7 @@ public sealed class LeaderServiceTests : Replicas
     }
 
     [Fact]
-    public async Task Leader_WhoseHostStops_HoldsTheLockUntilItsWorkHasEnded()
+    public async Task Leader_WhoseHostStops_KeepsItsTermUntilItsWorkHasEnded()
     {
         var leader = await StartAsync(Client, async stop =>
         {

@@ -120,7 +120,7 @@ public sealed class LeaseTests(MethodGateway shared) : MethodTestBase(shared)
         var term = await elector.WaitAsync().WaitAsync(Eventually.Deadline);
         await elector.DisposeAsync();
 
-        Assert.Contains((await Client.GetLockHistoryAsync(Name)).Transitions, step => step.FencingToken == term.Fence.Token);
-        await Eventually.HoldsAsync(async () => await Client.GetLockAsync(Name).OrNullAsync() is null);
+        await Eventually.HoldsAsync(async () => (await Client.GetElectionAsync(Name)).Leader is null);
+        Assert.Equal(term.Fence.Token, Assert.Single((await Client.GetElectionAsync(Name)).Past).FencingToken);
     }
 }

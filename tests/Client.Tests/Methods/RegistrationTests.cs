@@ -64,17 +64,17 @@ public sealed class RegistrationTests(MethodGateway shared) : MethodTestBase(sha
     }
 
     [Fact]
-    public async Task LeaderService_RunsWhileItHoldsTheLock()
+    public async Task LeaderService_RunsWhileItLeads()
     {
         await using var services = Build(services => services.AddSingleton(new TaskCompletionSource()).AddLeaderService<Job>(Name));
         var service = services.GetRequiredService<IHostedService>();
 
         await service.StartAsync(default);
         await services.GetRequiredService<TaskCompletionSource>().Task.WaitAsync(Eventually.Deadline);
-        Assert.Single((await Client.GetLockAsync(Name)).Holders);
+        Assert.NotNull((await Client.GetElectionAsync(Name)).Leader);
         await service.StopAsync(default);
 
-        await Eventually.HoldsAsync(async () => await Client.GetLockAsync(Name).OrNullAsync() is null);
+        await Eventually.HoldsAsync(async () => (await Client.GetElectionAsync(Name)).Leader is null);
     }
 
     [Fact]

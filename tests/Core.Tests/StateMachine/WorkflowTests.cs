@@ -142,6 +142,65 @@ public sealed class WorkflowTests
         Assert.Equal((null, RunStatus.Completed), (_replica.State.Approvals.GetProposal(id), Run.Status));
     }
 
+    [Fact]
+    public void Worker_WithSteps_ReceivesOnlyThose_AndTheOthersUseNoAttempt()
+    {
+        Start(Step("new"), Step("old") with { Compensation = "q" }, Step("other"));
+
+        Assert.Equal("old", (TakeOnly(0, "other", "old") as WorkflowResult.Taken)?.Step);
+        Assert.IsType<WorkflowResult.NoTask>(TakeOnly(0, "old", "unknown"));
+        Assert.Equal([("new", 1), ("other", 1)], _replica.State.Workflows.BacklogsOf("q").Select(each => (each.Step, each.Tasks)));
+        Assert.Equal(("new", 1), Take() is { } task ? (task.Step, task.Attempt) : default);
+    }
+
+    [Fact]
+    public void WaitingWorkers_EachReceiveATask_WhicheverBecomesReadyFirst()
+    {
+        TakeOnly(60_000, "none");
+        TakeOnly(60_000, "b", "a");
+        TakeOnly(60_000, "b");
+        Apply(new TaskTake("q", "all", LeaseMs, 60_000));
+
+        Start(Step("a"), Step("b"), Step("c"));
+
+        Assert.Equal(["b+a", "b", "all"], Run.Steps.Select(step => step.History[^1].Detail));
+        Assert.Equal("none", Assert.Single(_replica.State.Workflows.Claims("q"), claim => !claim.IsLease).Worker);
+    }
+
+    [Fact]
+    public void ReplacedDefinition_IsNotRestored_UnlessThatIsAskedFor_AndCanBeStarted()
+    {
+        var first = new WorkflowDefine(new("w", [Step("a")], null, KeepMs: 60_000, 0));
+        var second = new WorkflowDefine(first.Workflow with { Steps = [Step("a"), Step("b", 0)], TimeoutMs = 9000 });
+        var merged = new WorkflowDefine(first.Workflow with { TimeoutMs = 9000 });
+
+        Assert.Equal([1, 2, 1, 1, 2], new[] { first, second, first, merged, second }.Select(VersionOf));
+        Assert.IsType<WorkflowResult.Invalid>(Apply(new RunStart("w", "r", default, []) { Version = 3 }));
+        Apply(new RunStart("w", "r", default, []) { Version = 1 });
+        Assert.Equal(["a"], Drain());
+        Assert.Equal([3, 2], new[] { first with { MayRevert = true }, second }.Select(VersionOf));
+
+        Apply(new WorkflowDelete("w"));
+        Assert.Equal([1, 2], new[] { second, first }.Select(VersionOf));
+    }
+
+    [Fact]
+    public void ReplacedDefinitions_AreRetainedUpToTheirLimit()
+    {
+        for (var number = 0; number < WorkflowTable.KeptVersions + 2; number++)
+        {
+            Apply(new WorkflowDefine(new("w", [Step($"s{number}")], null, KeepMs: 60_000, 0)));
+        }
+
+        Assert.Null(_replica.State.Workflows.Get("w", 1));
+        Assert.Equal("s1", _replica.State.Workflows.Get("w", 2)?.Steps[0].Name);
+    }
+
+    private long VersionOf(WorkflowDefine define) => Assert.IsType<WorkflowResult.Defined>(Apply(define)).Version;
+
+    private CommandResult TakeOnly(long waitMs, params string[] steps) =>
+        Apply(new TaskTake("q", string.Join('+', steps), LeaseMs, waitMs) { Steps = steps });
+
     private static WorkflowStep Step(string name, params int[] after) => new(name, StepKind.Task, after, "q", null, MaxAttempts: 2, DelayMs: 100, null, [], 0);
 
     private CommandResult Apply(Command command)

@@ -1,6 +1,6 @@
 namespace Quorate.Client;
 
-/// <summary>Elects one process at a time as leader: by default, the one that holds a lock of the backend.</summary>
+/// <summary>Elects one process at a time as leader: through an election, or else through a lock of the backend.</summary>
 /// <remarks>It campaigns until it is disposed. Errors go to <see cref="LeaderElectorOptions.OnError"/>, and never end it.</remarks>
 /// <param name="backend">Belongs to the caller, who disposes of it last.</param>
 /// <param name="name">Of the lock or election.</param>
@@ -91,7 +91,8 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
     private ICandidate NewCandidate()
     {
         var owner = _options.Owner ?? Candidacy.DefaultOwner;
-        if (_options.Primitive == LeaderPrimitive.Lock)
+        var usual = backend is ClusterSyncBackend ? LeaderPrimitive.Election : LeaderPrimitive.Lock;
+        if ((_options.Primitive ?? usual) == LeaderPrimitive.Lock)
         {
             return new LockCandidate(backend, name, owner, _options.Ttl);
         }

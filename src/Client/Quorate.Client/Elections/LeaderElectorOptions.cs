@@ -16,9 +16,9 @@ public sealed record LeaderElectorOptions
     public TimeSpan? RetryInterval { get; init; }
 
     /// <summary>
-    /// Must be the same for all candidates; default: a lock. An election requires a <see cref="ClusterSyncBackend"/>.
+    /// Null (default): an election with a <see cref="ClusterSyncBackend"/>. The other backends have only locks.
     /// </summary>
-    public LeaderPrimitive Primitive { get; init; }
+    public LeaderPrimitive? Primitive { get; init; }
 
     /// <summary>
     /// Receives failed requests, lost terms and the exceptions of handlers. The elector continues. Null (default): standard

@@ -19,11 +19,12 @@ public static class TaskWorker
     {
         options ??= new WorkerOptions();
         var errors = client.ReporterFor($"Working on '{queue}'", options.OnError);
+        var request = new TakeTaskRequest(options.Name, options.LeaseMs, WorkerOptions.PollMs) { Steps = options.Steps };
         return options.RunAsync(
             async cancel =>
             {
                 var sentAt = BootClock.Instance.GetTimestamp();
-                if (await Outages.OutlastAsync(each => client.TakeTaskAsync(queue, new(options.Name, options.LeaseMs, WorkerOptions.PollMs), each), cancel, errors.Report) is { } task)
+                if (await Outages.OutlastAsync(each => client.TakeTaskAsync(queue, request, each), cancel, errors.Report) is { } task)
                 {
                     await WorkOnAsync(client, task, sentAt, handler, options, errors, cancel);
                 }

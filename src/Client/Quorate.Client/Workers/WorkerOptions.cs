@@ -12,6 +12,12 @@ public sealed record WorkerOptions
     /// <summary>How long after this worker's death another gets its work: 100 ms to a day. It is renewed while the handler runs.</summary>
     public TimeSpan Lease { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The workflow steps that the handler knows. The worker receives only their tasks and compensations. Null
+    /// (default): all steps. A queue's consumer has no steps.
+    /// </summary>
+    public IReadOnlyList<string>? Steps { get; init; }
+
     /// <summary>Handlers that run at a time, from 1.</summary>
     public int Concurrency { get; init; } = 1;
 

@@ -49,6 +49,8 @@ public sealed partial class ClusterState
         Events = new EventTable(GatewayRecords);
         Queues.CurrentRules = () => Formats.Rules;
         Grants = new GrantTable(Elections);
+        Locks.TermOf = name => Elections.Get(name)?.Leader;
+        Elections.HolderOf = name => Locks.Get(name)?.Holds is [var first, ..] ? first.Owner : null;
         Locks.NewestTermToken = name => Elections.Get(name)?.NewestToken ?? 0;
         Elections.NewestLockToken = name => Locks.Get(name)?.NewestToken ?? 0;
         Ledger.Journal.OnEvictedEarly = transfer => Ledger.MarkEvicted(transfer, Formats.Version);

@@ -48,6 +48,9 @@ internal static partial class ProblemSentences
 
     private static string? OfApplication(string kind, string? name, ApplicationEvidence state, Tense t) => kind switch
     {
+        ProblemKinds.TasksUnattended when state.Steps is { } steps =>
+            $"No worker of '{name}' {t["handles", "handled"]} {string.Join(", ", steps.Select(step => $"'{step}'"))}, "
+            + $"with {Many(state.Tasks, "ready task")}.",
         ProblemKinds.TasksUnattended =>
             $"No worker {t["takes", "took"]} tasks from '{name}', which {t.Has} {Many(state.Tasks, "ready task")}.",
         ProblemKinds.RunsStuck => $"Compensation {t.Has} failed in {Many(state.Runs, "workflow run")}.",

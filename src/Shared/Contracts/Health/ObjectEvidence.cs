@@ -65,6 +65,10 @@ public sealed record ApplicationEvidence
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Tasks { get; init; }
 
+    /// <summary>The first 10 steps of those tasks, if the queue has workers that handle only other steps.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Steps { get; init; }
+
     /// <summary>The workflow runs that have failed, or whose compensation has.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Runs { get; init; }

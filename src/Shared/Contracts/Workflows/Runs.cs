@@ -42,7 +42,12 @@ public static class StepStatuses
 /// <param name="Input">The input passed to every task. At most 65,536 bytes.</param>
 /// <param name="Proposals">The proposal id for each step that waits for a change proposal.</param>
 /// <example>{ "id": "order-1042", "input": { "amount": 120 } }</example>
-public sealed record StartRunRequest([property: Name] string? Id = null, JsonElement? Input = null, IReadOnlyDictionary<string, long>? Proposals = null);
+public sealed record StartRunRequest([property: Name] string? Id = null, JsonElement? Input = null, IReadOnlyDictionary<string, long>? Proposals = null)
+{
+    /// <summary>The version of the definition: the current one (default), or one of the 20 before it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Version { get; init; }
+}
 
 /// <param name="Payload">Becomes the step's output. At most 65,536 bytes.</param>
 /// <example>{ "payload": { "carrier": "post" } }</example>

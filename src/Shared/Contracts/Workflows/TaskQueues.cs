@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 /// <summary>A task queue with its backlog and workers.</summary>
@@ -8,11 +10,16 @@ namespace Quorate.Contracts;
 /// <param name="Workers">The first 100 of these workers, ordered by name.</param>
 /// <param name="UnattendedSince">
 /// Since when no worker has taken the backlog. Set if the queue has a backlog and no workers, or if its workers have leased, renewed or
-/// ended no task for 15 minutes.
+/// ended no task for 15 minutes, or if it has <c>unhandledSteps</c>.
 /// </param>
 public sealed record TaskQueueView(
     string Name, long Backlog, long Running, ReadyTaskView? Oldest, int WorkerCount, IReadOnlyList<TaskWorkerView> Workers, DateTimeOffset? UnattendedSince)
-    : RegionalItem;
+    : RegionalItem
+{
+    /// <summary>The number of ready tasks of each step that none of the queue's workers handles. Absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, long>? UnhandledSteps { get; init; }
+}
 
 /// <summary>A workflow task that is waiting for a worker.</summary>
 public sealed record ReadyTaskView(string Workflow, string Run, string Step, DateTimeOffset ReadyAt);

@@ -7,7 +7,15 @@ namespace Quorate.Contracts;
 /// <param name="LeaseMs">Milliseconds until the worker's lease expires unless renewed: 100 to 86,400,000. Default 30,000.</param>
 /// <param name="WaitMs">Milliseconds to wait for a task: 0 (default) to 600,000.</param>
 /// <example>{ "worker": "worker-1", "leaseMs": 30000, "waitMs": 0 }</example>
-public sealed record TakeTaskRequest(string Worker, long? LeaseMs = null, long? WaitMs = null) : IWaitingRequest;
+public sealed record TakeTaskRequest(string Worker, long? LeaseMs = null, long? WaitMs = null) : IWaitingRequest
+{
+    /// <summary>
+    /// The names of 1 to 100 steps that the worker handles, with their compensations. It receives only their tasks.
+    /// Default: all steps.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Steps { get; init; }
+}
 
 /// <param name="Task">
 /// The leased task. Null if the wait timed out or the worker must confirm that it is alive, as after a leader change; repeat the request.

@@ -79,6 +79,13 @@ public sealed record WorkflowDefinition(IReadOnlyList<StepDefinition> Steps, lon
 public sealed record WorkflowView(string Name, long Version, IReadOnlyList<StepDefinition> Steps, long? TimeoutMs, long KeepMs) : RegionalItem
 {
     /// <summary>
+    /// In the response to a write of a definition that had been replaced: the version that remains current. Absent
+    /// otherwise.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ReplacedBy { get; init; }
+
+    /// <summary>
     /// The value for <c>If-Match</c> in a change or a deletion. In a dry run, that of the stored definition, or 0.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

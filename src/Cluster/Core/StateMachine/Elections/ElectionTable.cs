@@ -29,6 +29,9 @@ public sealed partial class ElectionTable : StateTable
     /// </summary>
     internal Func<string, long> NewestLockToken { get; set; } = _ => 0;
 
+    /// <summary>A holder of the lock with a name; null if it is free.</summary>
+    internal Func<string, string?> HolderOf { get; set; } = _ => null;
+
     public ElectionState? Get(string name) => _elections.TryGet(name, out var state) ? state : null;
 
     /// <summary>Elections by name with a prefix, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
@@ -66,6 +69,12 @@ public sealed partial class ElectionTable : StateTable
     internal CommandResult Apply(ElectionCampaign campaign, in ApplyContext context)
     {
         var state = Get(campaign.Name) ?? ElectionState.New(campaign.Name);
+        if (state.Leader is null && context.Rules.HasOneLeaderPerName && HolderOf(campaign.Name) is { } holder)
+        {
+            // The holder counts as the leader. An election without a leader has no queue, so the gateway waits instead.
+            return new CommandResult.ElectionStanding(1, null, Due(campaign.TtlMs, context), holder);
+        }
+
         var since = state.Find(campaign.Candidate)?.Since;
         var limit = context.Rules.AdmitsManyWaiters ? MaxCandidates : MaxCandidatesBeforeFormat7;
         var candidate = new Candidate(

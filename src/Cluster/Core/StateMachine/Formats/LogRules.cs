@@ -123,5 +123,11 @@ public readonly record struct LogRules
     /// <summary>A queue counts against the quota with the memory that it needs in a gateway.</summary>
     public bool CountsQueueUpkeep => _format >= 12;
 
+    /// <summary>A lock is not granted while the election of its name has a leader, and vice versa.</summary>
+    public bool HasOneLeaderPerName => _format >= 12;
+
+    /// <summary>Replaced workflow definitions are retained, and writing one of them again does not restore it.</summary>
+    public bool KeepsWorkflowVersions => _format >= 12;
+
     public static LogRules Of(int format) => new(format);
 }

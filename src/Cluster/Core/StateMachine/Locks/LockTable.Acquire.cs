@@ -3,6 +3,9 @@ namespace Quorate.Core.StateMachine.Locks;
 /// <summary>Asking for locks: granted at once, queued, or refused. A request for one lock is a request for several, of which there is one.</summary>
 public sealed partial class LockTable
 {
+    /// <summary>The current term of the election with a name; null if it has no leader.</summary>
+    internal Func<string, Elections.Incumbent?> TermOf { get; set; } = _ => null;
+
     internal CommandResult Apply(LockAcquire acquire, in ApplyContext context) => Acquire(
         acquire,
         [new LockPart(acquire.Name, acquire.Mode, acquire.Permits, acquire.Take)],
@@ -24,6 +27,11 @@ public sealed partial class LockTable
             }
         }
 
+        if (context.Rules.HasOneLeaderPerName && RefuseBesideTerms(parts, together) is { } led)
+        {
+            return led;
+        }
+
         if (AlreadyWaits(request, parts, terms, together, alsoWhereHeld: false, context) is { } answered)
         {
             return answered;
@@ -40,6 +48,32 @@ public sealed partial class LockTable
         }
 
         return request.WaitMs <= 0 ? Refuse(parts, terms, together, context) : Enqueue(request, parts, terms, together, context);
+    }
+
+    /// <summary>
+    /// An election's leader counts as the holder of the lock with its name. The request does not enter the lock's
+    /// queue, because a free lock has no waiters. The gateway waits for the end of the term.
+    /// </summary>
+    private CommandResult? RefuseBesideTerms(IReadOnlyList<LockPart> parts, bool together)
+    {
+        List<HeldLock>? led = null;
+        foreach (var part in parts)
+        {
+            if (Get(part.Name) is null or { IsIdle: true } && TermOf(part.Name) is { Candidate: var leader } term)
+            {
+                var hold = new LockHold(
+                    leader.Name, LockMode.Exclusive, term.Token, term.From, leader.ExpiresAt, leader.TtlMs, 1, null, 0);
+                led ??= [];
+                led.Add(new HeldLock(part.Name, [hold]));
+            }
+        }
+
+        if (led is null)
+        {
+            return null;
+        }
+
+        return together ? new CommandResult.LocksHeld(led) : new CommandResult.LockHeld(led[0].Holds);
     }
 
     /// <summary>The answer to an owner that waits for one of the locks already; null when it does not.</summary>

@@ -9,9 +9,20 @@ public sealed record WorkflowDefine(Workflow Workflow) : Command
 {
     private const int MaxAttempts = 30;
 
+    /// <summary>Whether the definition also applies if it equals a version that has been replaced.</summary>
+    public bool MayRevert { get; init; }
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, state.Actor, context);
 
-    internal override long Growth(ClusterState state, in ApplyContext context) => Workflow.Size - (state.Workflows.Get(Workflow.Name)?.Size ?? 0);
+    internal override long Growth(ClusterState state, in ApplyContext context)
+    {
+        if (!context.Rules.KeepsWorkflowVersions)
+        {
+            return Workflow.Size - (state.Workflows.Get(Workflow.Name)?.Size ?? 0);
+        }
+
+        return state.Workflows.VersionLike(this) is null ? Workflow.Size : 0;
+    }
 
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Workflow.Name).Stores()
         .Range(Workflow.TimeoutMs, 1, Footprint.YearMs, "timeoutMs").Range(Workflow.KeepMs, 1, Footprint.YearMs, "keepMs")
@@ -44,9 +55,12 @@ public sealed record WorkflowDelete(string Name) : Command
 /// <param name="Proposals">One for each step of <see cref="StepKind.Proposal"/>.</param>
 public sealed record RunStart(string Workflow, string? Id, ReadOnlyMemory<byte> Input, IReadOnlyList<AwaitedProposal> Proposals) : Command
 {
+    /// <summary>The version of the definition; null for the current one.</summary>
+    public long? Version { get; init; }
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 
-    internal override long Growth(ClusterState state, in ApplyContext context) => StateSize.Of(Workflow + Id) + (state.Workflows.Get(Workflow)?.GrowthOfRun(Input.Length) ?? 0);
+    internal override long Growth(ClusterState state, in ApplyContext context) => StateSize.Of(Workflow + Id) + (state.Workflows.Get(Workflow, Version)?.GrowthOfRun(Input.Length) ?? 0);
 
     internal override void Declare(Footprint footprint)
     {
@@ -55,7 +69,7 @@ public sealed record RunStart(string Workflow, string? Id, ReadOnlyMemory<byte> 
             .Name(Id, "id").OptionalJson(Input, "input").Range(Proposals.Count, 0, Workflows.Workflow.MaxSteps, "proposals");
 
         // A definition can be older than a task queue's policy. It lends the queue to the starter only while its own member may write there.
-        if (consortium.Policies.Count > 0 && table.Get(Workflow) is { Member: { } definer } workflow)
+        if (consortium.Policies.Count > 0 && table.Get(Workflow, Version) is { Member: { } definer } workflow)
         {
             footprint.Work += 32L * workflow.Steps.Count * consortium.Policies.Count;
             var queues = workflow.Steps.Where(step => step.Kind == StepKind.Task).SelectMany(step => (string[])[step.Queue, step.Compensation ?? step.Queue]);
@@ -106,6 +120,9 @@ public sealed record RunDelete(string Workflow, string Id) : RunCommand(Workflow
 /// <summary>Leases the oldest task of a queue.</summary>
 public sealed record TaskTake(string Queue, string Worker, long LeaseMs, long WaitMs) : Command, IWaitingCommand
 {
+    /// <summary>The names of the steps that the worker handles, each once; null for all steps.</summary>
+    public IReadOnlyList<string>? Steps { get; init; }
+
     public override string? Caller => Worker;
 
     internal override bool CanBeWithdrawn => true;
@@ -127,6 +144,7 @@ public sealed record TaskTake(string Queue, string Worker, long LeaseMs, long Wa
 
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Queue).Stores(ItemKind.Wait, number: footprint.Index)
         .Name(Worker, "worker", Footprint.MaxLabelLength).Range(LeaseMs, 1, Footprint.DayMs, "leaseMs").Waits(WaitMs)
+        .Each(Steps ?? [], 0, Workflow.MaxSteps, "steps", step => footprint.Name(step, "steps"))
         .Limited(footprint.State.Workflows, ItemKind.Wait, WorkflowTable.MaxWaiters, when: WaitMs > 0);
 
     internal override IEnumerable<StateItem> Created(CommandResult result) =>

@@ -1,20 +1,19 @@
+using Quorate.Core.StateMachine.Approvals;
+
 namespace Quorate.Core.StateMachine.Workflows;
 
 /// <summary>The bytes of the commands and results about workflows. Never reuse a tag.</summary>
 internal static class WorkflowFormat
 {
     private const int Since = 6;
+    private const int VersionsSince = 12;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
         commands
             .Add(140, (ref reader) => new WorkflowDefine(WorkflowRecords.ReadWorkflow(ref reader)), (writer, define) => writer.Item(define.Workflow, WorkflowRecords.Write), since: Since)
             .Add(141, (ref reader) => new WorkflowDelete(reader.String()), (writer, delete) => writer.String(delete.Name), since: Since)
-            .Add(
-                142,
-                (ref reader) => new RunStart(reader.String(), reader.OptionalString(), reader.OwnedBytes(), reader.List(ReadAwaited)),
-                (writer, start) => writer.String(start.Workflow).OptionalString(start.Id).Json(start.Input.Span).List(start.Proposals, Write),
-                since: Since)
+            .Add(142, ReadStart, (writer, start) => Write(writer, start), since: Since)
             .Add(
                 143,
                 (ref reader) => new RunSignal(reader.String(), reader.String(), reader.String(), reader.OwnedBytes()),
@@ -23,11 +22,7 @@ internal static class WorkflowFormat
             .Add(144, (ref reader) => new RunCancel(reader.String(), reader.String()), (writer, cancel) => writer.String(cancel.Workflow).String(cancel.Id), since: Since)
             .Add(145, (ref reader) => new RunResume(reader.String(), reader.String()), (writer, resume) => writer.String(resume.Workflow).String(resume.Id), since: Since)
             .Add(146, (ref reader) => new RunDelete(reader.String(), reader.String()), (writer, delete) => writer.String(delete.Workflow).String(delete.Id), since: Since)
-            .Add(
-                190,
-                (ref reader) => new TaskTake(reader.String(), reader.String(), reader.VarInt(), reader.VarInt()),
-                (writer, take) => writer.String(take.Queue).String(take.Worker).VarInt(take.LeaseMs).VarInt(take.WaitMs),
-                since: Since)
+            .Add(190, ReadTake, (writer, take) => Write(writer, take), since: Since)
             .Add(191, (ref reader) => new TaskCancelWait(reader.String(), reader.VarInt()), (writer, cancel) => writer.String(cancel.Queue).VarInt(cancel.Ticket), since: Since)
             .Add(
                 192,
@@ -48,7 +43,25 @@ internal static class WorkflowFormat
                 195,
                 (ref reader) => new TaskGiveBack(reader.String(), reader.VarInt(), reader.Bool()),
                 (writer, back) => writer.String(back.Queue).VarInt(back.Token).Bool(back.HadEffect),
-                since: Since);
+                since: Since)
+            .Add(
+                147,
+                (ref reader) => new WorkflowDefine(WorkflowRecords.ReadWorkflow(ref reader)) { MayRevert = true },
+                (writer, define) => writer.Item(define.Workflow, WorkflowRecords.Write),
+                when: define => define.MayRevert,
+                since: VersionsSince)
+            .Add(
+                148,
+                (ref reader) => ReadStart(ref reader) with { Version = reader.VarInt() },
+                (writer, start) => Write(writer, start).VarInt(start.Version!.Value),
+                when: start => start.Version is not null,
+                since: VersionsSince)
+            .Add(
+                196,
+                (ref reader) => ReadTake(ref reader) with { Steps = ApprovalFormat.ReadNames(ref reader) },
+                (writer, take) => Write(writer, take).List(take.Steps!, ApprovalFormat.WriteName),
+                when: take => take.Steps is not null,
+                since: VersionsSince);
         results
             .Add(140, (ref reader) => new WorkflowResult.Defined(reader.VarInt()), (writer, defined) => writer.VarInt(defined.Version))
             .Add(141, (ref _) => new WorkflowResult.NotFound())
@@ -72,6 +85,18 @@ internal static class WorkflowFormat
             .Add(194, (ref reader) => new WorkflowResult.Renewed(reader.Lease()), (writer, renewed) => writer.Lease(renewed.Until))
             .Add(195, (ref _) => new WorkflowResult.LeaseLost());
     }
+
+    private static RunStart ReadStart(ref ByteReader reader) =>
+        new(reader.String(), reader.OptionalString(), reader.OwnedBytes(), reader.List(ReadAwaited));
+
+    private static ByteWriter Write(ByteWriter writer, RunStart start) =>
+        writer.String(start.Workflow).OptionalString(start.Id).Json(start.Input.Span).List(start.Proposals, Write);
+
+    private static TaskTake ReadTake(ref ByteReader reader) =>
+        new(reader.String(), reader.String(), reader.VarInt(), reader.VarInt());
+
+    private static ByteWriter Write(ByteWriter writer, TaskTake take) =>
+        writer.String(take.Queue).String(take.Worker).VarInt(take.LeaseMs).VarInt(take.WaitMs);
 
     private static AwaitedProposal ReadAwaited(ref ByteReader reader) => new(reader.String(), reader.VarInt());
 

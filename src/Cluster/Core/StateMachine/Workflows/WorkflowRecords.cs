@@ -9,10 +9,17 @@ internal static class WorkflowRecords
     public const byte WorkflowTag = 108;
     public const byte RunTag = 109;
     public const byte WaitTag = 110;
+    public const byte ReplacedTag = 111;
 
     public static IEnumerable<SnapshotRecord> Of(long lastNumber, CowTree<string, Workflow>.Frozen workflows, CowTree<string, WorkflowRun>.Frozen runs, CowTree<QueuePlace, TaskWait>.Frozen waits) =>
         SnapshotRecord.OfCounter(NumberTag, lastNumber).Concat(SnapshotRecord.Of(WorkflowTag, workflows, WriteDefinition))
             .Concat(SnapshotRecord.Of(RunTag, runs, Write)).Concat(SnapshotRecord.Of(WaitTag, waits, Write));
+
+    public static IEnumerable<SnapshotRecord> OfReplaced(CowTree<QueuePlace, Workflow>.Frozen workflows) =>
+        SnapshotRecord.Of(ReplacedTag, workflows, WriteDefinition);
+
+    public static Workflow ReadDefinition(ref ByteReader reader) =>
+        ReadWorkflow(ref reader) with { Member = ApprovalFormat.ReadMember(ref reader) };
 
     public static Workflow ReadWorkflow(ref ByteReader reader) => new(
         reader.String(), reader.List(ReadStep), reader.OptionalInt64(), reader.VarInt(), reader.VarInt());
@@ -34,10 +41,19 @@ internal static class WorkflowRecords
         .Item(run.Workflow.Member, ApprovalFormat.WriteMember);
 
     public static TaskWait ReadWait(ref ByteReader reader) => new(
-        reader.VarInt(), reader.String(), reader.String(), reader.VarInt(), reader.Time(), reader.Lease());
+        reader.VarInt(), reader.String(), reader.String(), reader.VarInt(), reader.Time(), reader.Lease())
+    {
+        Steps = reader.Remaining > 0 ? ApprovalFormat.ReadNames(ref reader) : null,
+    };
 
-    public static void Write(ByteWriter writer, TaskWait wait) => writer
-        .VarInt(wait.Ticket).String(wait.Queue).String(wait.Worker).VarInt(wait.LeaseMs).Time(wait.Since).Lease(wait.Until);
+    public static void Write(ByteWriter writer, TaskWait wait)
+    {
+        writer.VarInt(wait.Ticket).String(wait.Queue).String(wait.Worker).VarInt(wait.LeaseMs).Time(wait.Since).Lease(wait.Until);
+        if (wait.Steps is not null)
+        {
+            writer.List(wait.Steps, ApprovalFormat.WriteName);
+        }
+    }
 
     private static void WriteDefinition(ByteWriter writer, Workflow workflow) => writer.Item(workflow, Write).Item(workflow.Member, ApprovalFormat.WriteMember);
 

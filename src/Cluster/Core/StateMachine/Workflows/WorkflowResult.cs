@@ -47,4 +47,7 @@ public sealed record RunChanged(string Workflow, string Id) : StateEvent;
 /// <summary>A worker renewed, completed, failed or returned a task that it holds.</summary>
 public sealed record TaskReported(string Queue, string Worker, HlcTimestamp At) : StateEvent;
 
+/// <summary>A worker has asked for the tasks of some steps.</summary>
+public sealed record StepsDeclared(string Queue, string Worker, IReadOnlyList<string> Steps, HlcTimestamp At) : StateEvent;
+
 public sealed record TaskWaitEnded(long Ticket, CommandResult Result) : StateEvent, IWaitEnded;

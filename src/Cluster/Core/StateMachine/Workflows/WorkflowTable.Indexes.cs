@@ -44,9 +44,9 @@ public sealed partial class WorkflowTable
             }
         }
 
-        while (_filledQueues.TryDequeue(out var queue))
+        while (_filledQueues.TryDequeue(out var filled))
         {
-            ServeWaiting(queue, context);
+            ServeWaiting(filled.Queue, filled.Step, context);
         }
     }
 
@@ -69,7 +69,10 @@ public sealed partial class WorkflowTable
                 _awaited.Remove((state.Proposal ?? 0, before.Number, step));
                 if (state.Status == StepStatus.Ready)
                 {
-                    AddToBacklog(before.QueueOf(step), -1);
+                    var line = LineOf(before.QueueOf(step), before.Workflow.Steps[step].Name);
+                    _readyByStep.Remove(new(line, state.Number));
+                    Add(_stepBacklogs, line, -1);
+                    Add(_backlogs, before.QueueOf(step), -1);
                 }
             }
         }
@@ -84,8 +87,12 @@ public sealed partial class WorkflowTable
                 TasksThatAre(state.Status)?.Set(new(after.QueueOf(step), state.Number), (after.Key, step));
                 if (state.Status == StepStatus.Ready)
                 {
-                    AddToBacklog(after.QueueOf(step), 1);
-                    _filledQueues.Enqueue(after.QueueOf(step));
+                    var name = after.Workflow.Steps[step].Name;
+                    var line = LineOf(after.QueueOf(step), name);
+                    _readyByStep.Set(new(line, state.Number), (after.Key, step, state.Number));
+                    Add(_stepBacklogs, line, 1);
+                    Add(_backlogs, after.QueueOf(step), 1);
+                    _filledQueues.Enqueue((after.QueueOf(step), name));
                 }
                 else if (state is { Proposal: { } proposal, Status: StepStatus.Pending or StepStatus.Waiting })
                 {

@@ -1,7 +1,14 @@
 namespace Quorate.Core.StateMachine.Workflows;
 
 /// <summary>A worker's claim on a task queue: a task that it has leased, or a request that waits for one.</summary>
-public readonly record struct WorkerClaim(string Worker, HlcTimestamp Since, bool IsLease);
+public readonly record struct WorkerClaim(string Worker, HlcTimestamp Since, bool IsLease)
+{
+    /// <summary>The steps that a waiting request has declared; null for a lease, and for a request for all steps.</summary>
+    public IReadOnlyList<string>? Steps { get; init; }
+}
+
+/// <summary>The ready tasks of one step in a task queue.</summary>
+public sealed record StepBacklog(string Step, int Tasks, HlcTimestamp ReadyAt);
 
 /// <summary>The step that has been ready for the longest time in its task queue.</summary>
 public sealed record OldestTask(string Workflow, string Run, string Step, HlcTimestamp ReadyAt);
@@ -10,6 +17,7 @@ public sealed record OldestTask(string Workflow, string Run, string Step, HlcTim
 public sealed partial class WorkflowTable
 {
     private readonly CowTree<string, int> _backlogs = new(StringComparer.Ordinal);
+    private readonly CowTree<string, int> _stepBacklogs = new(StringComparer.Ordinal);
 
     /// <summary>The task queues that a definition names, or that have a task or a waiting worker. Unordered.</summary>
     public IEnumerable<string> TaskQueues() => _workflows.All().SelectMany(workflow => workflow.Value.Steps)
@@ -29,20 +37,33 @@ public sealed partial class WorkflowTable
     public IEnumerable<WorkerClaim> Claims(string queue) => Within(_leased, queue)
         .Select(task => Find(task.Run)!.Steps[task.Step].History[^1])
         .Select(lease => new WorkerClaim(lease.Detail ?? "", lease.At, IsLease: true))
-        .Concat(Within(_waits, queue).Select(wait => new WorkerClaim(wait.Worker, wait.Since, IsLease: false)));
+        .Concat(Within(_waits, queue).Select(wait => new WorkerClaim(wait.Worker, wait.Since, IsLease: false) { Steps = wait.Steps }));
+
+    /// <summary>The steps that have ready tasks, by name.</summary>
+    public IEnumerable<StepBacklog> BacklogsOf(string queue)
+    {
+        var prefix = LineOf(queue, "");
+        var lines = _stepBacklogs.From(prefix).TakeWhile(line => line.Key.StartsWith(prefix, StringComparison.Ordinal));
+        foreach (var (line, tasks) in lines)
+        {
+            var oldest = First(_readyByStep, line);
+            yield return new(line[prefix.Length..], tasks, Find(oldest.Run)!.Steps[oldest.Step].History[^1].At);
+        }
+    }
 
     private static IEnumerable<T> Within<T>(CowTree<QueuePlace, T> places, string queue) =>
         places.From(new(queue, 0)).TakeWhile(place => place.Key.Queue == queue).Select(place => place.Value);
 
-    private void AddToBacklog(string queue, int change)
+    private static void Add(CowTree<string, int> backlogs, string key, int change)
     {
-        if (Backlog(queue) + change is > 0 and var count)
+        var count = (backlogs.TryGet(key, out var before) ? before : 0) + change;
+        if (count > 0)
         {
-            _backlogs.Set(queue, count);
+            backlogs.Set(key, count);
         }
         else
         {
-            _backlogs.Remove(queue);
+            backlogs.Remove(key);
         }
     }
 }

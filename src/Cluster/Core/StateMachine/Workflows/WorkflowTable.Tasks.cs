@@ -1,7 +1,13 @@
 namespace Quorate.Core.StateMachine.Workflows;
 
 /// <summary>A worker that waits for a task.</summary>
-internal sealed record TaskWait(long Ticket, string Queue, string Worker, long LeaseMs, HlcTimestamp Since, LeaseTime Until);
+internal sealed record TaskWait(long Ticket, string Queue, string Worker, long LeaseMs, HlcTimestamp Since, LeaseTime Until)
+{
+    /// <inheritdoc cref="TaskTake.Steps"/>
+    public IReadOnlyList<string>? Steps { get; init; }
+
+    public long Size => StateSize.Of(Queue + Worker) + (Steps?.Sum(step => StateSize.Of(Queue + step)) ?? 0);
+}
 
 /// <summary>A place in a task queue.</summary>
 internal readonly record struct QueuePlace(string Queue, long Number) : IComparable<QueuePlace>
@@ -19,8 +25,12 @@ public sealed partial class WorkflowTable
 
     private readonly CowTree<QueuePlace, (string Run, int Step)> _ready = new(QueuePlace.Order);
     private readonly CowTree<QueuePlace, (string Run, int Step)> _leased = new(QueuePlace.Order);
-    private readonly CowTree<QueuePlace, TaskWait> _waits = new(QueuePlace.Order, wait => StateSize.Of(wait.Queue + wait.Worker));
+    private readonly CowTree<QueuePlace, TaskWait> _waits = new(QueuePlace.Order, wait => wait.Size);
     private readonly ExpiryIndex<QueuePlace> _waitDue = new(QueuePlace.Order);
+
+    // The same tasks and waits by LineOf. A wait for all steps is in the line of the empty name.
+    private readonly CowTree<QueuePlace, (string Run, int Step, long Number)> _readyByStep = new(QueuePlace.Order);
+    private readonly CowTree<QueuePlace, TaskWait> _waitsByStep = new(QueuePlace.Order);
 
     public bool IsLeased(string queue, long token) => _leased.TryGet(new(queue, token), out _);
 
@@ -31,7 +41,12 @@ public sealed partial class WorkflowTable
 
     internal CommandResult Apply(TaskTake take, in ApplyContext context)
     {
-        if (Lease(take.Queue, take.Worker, take.LeaseMs, context) is { } task)
+        if (take.Steps is { } steps)
+        {
+            context.Events.Add(new StepsDeclared(take.Queue, take.Worker, steps, context.Time));
+        }
+
+        if (Lease(take.Queue, take.Steps, take.Worker, take.LeaseMs, context) is { } task)
         {
             return task;
         }
@@ -41,7 +56,10 @@ public sealed partial class WorkflowTable
             return take.WaitMs <= 0 ? new WorkflowResult.NoTask() : new WorkflowResult.TooManyWaiters(MaxWaiters);
         }
 
-        Store(new TaskWait(context.Index, take.Queue, take.Worker, take.LeaseMs, context.Time, context.Lease.AddMs(take.WaitMs)));
+        Store(new TaskWait(context.Index, take.Queue, take.Worker, take.LeaseMs, context.Time, context.Lease.AddMs(take.WaitMs))
+        {
+            Steps = take.Steps,
+        });
         return new WorkflowResult.Waiting(context.Index);
     }
 
@@ -97,9 +115,23 @@ public sealed partial class WorkflowTable
 
     private CowTree<QueuePlace, (string Run, int Step)>? TasksThatAre(StepStatus status) => status == StepStatus.Ready ? _ready : status == StepStatus.Running ? _leased : null;
 
-    private WorkflowResult.Taken? Lease(string queue, string worker, long leaseMs, in ApplyContext context)
+    private static string LineOf(string queue, string step) => $"{queue}\0{step}";
+
+    private (string? Run, int Step) OldestOf(string queue, IReadOnlyList<string>? steps)
     {
-        if (First(_ready, queue) is not ({ } run, var step))
+        if (steps is null)
+        {
+            return First(_ready, queue);
+        }
+
+        var firsts = steps.Select(step => First(_readyByStep, LineOf(queue, step))).Where(task => task.Run is not null);
+        return firsts.OrderBy(task => task.Number).Select(task => (task.Run, task.Step)).FirstOrDefault();
+    }
+
+    private WorkflowResult.Taken? Lease(
+        string queue, IReadOnlyList<string>? steps, string worker, long leaseMs, in ApplyContext context)
+    {
+        if (OldestOf(queue, steps) is not ({ } run, var step))
         {
             return null;
         }
@@ -111,9 +143,26 @@ public sealed partial class WorkflowTable
         return task;
     }
 
-    private void ServeWaiting(string queue, in ApplyContext context)
+    /// <summary>Offers a task that has become ready to the workers that handle its step, in their order.</summary>
+    private void ServeWaiting(string queue, string step, in ApplyContext context)
     {
-        if (First(_waits, queue) is { } wait && Lease(queue, wait.Worker, wait.LeaseMs, context) is { } task)
+        // A worker takes its oldest task, which can be another one that became ready in the same entry.
+        var line = LineOf(queue, step);
+        while (First(_waitsByStep, line) is { } declared && First(_readyByStep, line).Run is not null)
+        {
+            var ofAll = First(_waitsByStep, LineOf(queue, ""));
+            Serve(ofAll?.Ticket < declared.Ticket ? ofAll : declared, context);
+        }
+
+        if (First(_waitsByStep, LineOf(queue, "")) is { } wait)
+        {
+            Serve(wait, context);
+        }
+    }
+
+    private void Serve(TaskWait wait, in ApplyContext context)
+    {
+        if (Lease(wait.Queue, wait.Steps, wait.Worker, wait.LeaseMs, context) is { } task)
         {
             End(wait, task, context);
         }
@@ -123,12 +172,21 @@ public sealed partial class WorkflowTable
     {
         _waits.Set(new(wait.Queue, wait.Ticket), wait);
         _waitDue.Add(wait.Until, new(wait.Queue, wait.Ticket));
+        foreach (var step in wait.Steps ?? [""])
+        {
+            _waitsByStep.Set(new(LineOf(wait.Queue, step), wait.Ticket), wait);
+        }
     }
 
     private void End(TaskWait wait, WorkflowResult result, in ApplyContext context)
     {
         _waits.Remove(new(wait.Queue, wait.Ticket));
         _waitDue.Remove(wait.Until, new(wait.Queue, wait.Ticket));
+        foreach (var step in wait.Steps ?? [""])
+        {
+            _waitsByStep.Remove(new(LineOf(wait.Queue, step), wait.Ticket));
+        }
+
         context.Events.Add(new TaskWaitEnded(wait.Ticket, result));
     }
 }

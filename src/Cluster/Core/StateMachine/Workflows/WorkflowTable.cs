@@ -19,7 +19,7 @@ public sealed partial class WorkflowTable : StateTable
 
     // What follows from a change of one run for others. Empty between entries.
     private readonly Queue<long> _endedProposals = new();
-    private readonly Queue<string> _filledQueues = new();
+    private readonly Queue<(string Queue, string Step)> _filledQueues = new();
     private long _lastNumber;
 
     internal WorkflowTable(ApprovalTable approvals)
@@ -32,7 +32,7 @@ public sealed partial class WorkflowTable : StateTable
         };
     }
 
-    internal override long Size => _workflows.Bytes + _runs.Bytes + _waits.Bytes;
+    internal override long Size => _workflows.Bytes + _replaced.Bytes + _runs.Bytes + _waits.Bytes;
 
     internal override LeaseTime? NextDue => _due.NextDue is not { } due || _waitDue.NextDue < due ? _waitDue.NextDue : due;
 
@@ -50,7 +50,9 @@ public sealed partial class WorkflowTable : StateTable
 
     public int Count(RunStatus status) => _counts[(int)status];
 
-    internal override IEnumerable<SnapshotRecord> Freeze() => WorkflowRecords.Of(_lastNumber, _workflows.Freeze(), _runs.Freeze(), _waits.Freeze());
+    internal override IEnumerable<SnapshotRecord> Freeze() =>
+        WorkflowRecords.Of(_lastNumber, _workflows.Freeze(), _runs.Freeze(), _waits.Freeze())
+            .Concat(WorkflowRecords.OfReplaced(_replaced.Freeze()));
 
     internal override bool Restore(byte tag, ref ByteReader reader)
     {
@@ -60,8 +62,12 @@ public sealed partial class WorkflowTable : StateTable
                 _lastNumber = reader.VarInt();
                 return true;
             case WorkflowRecords.WorkflowTag:
-                var workflow = WorkflowRecords.ReadWorkflow(ref reader) with { Member = ApprovalFormat.ReadMember(ref reader) };
+                var workflow = WorkflowRecords.ReadDefinition(ref reader);
                 _workflows.Set(workflow.Name, workflow);
+                return true;
+            case WorkflowRecords.ReplacedTag:
+                var replaced = WorkflowRecords.ReadDefinition(ref reader);
+                _replaced.Set(new(replaced.Name, replaced.Version), replaced);
                 return true;
             case WorkflowRecords.RunTag:
                 Replace(null, WorkflowRecords.ReadRun(ref reader));
@@ -75,35 +81,6 @@ public sealed partial class WorkflowTable : StateTable
         }
     }
 
-    internal CommandResult Apply(WorkflowDefine define, string? member, in ApplyContext context)
-    {
-        if (!define.Workflow.IsValid)
-        {
-            return new WorkflowResult.Invalid("steps", $"A workflow has 1 to {Workflow.MaxSteps} steps, each behind those that it comes after.");
-        }
-
-        var known = Get(define.Workflow.Name);
-        if (known is null || !CommandCodec.Body(new WorkflowDefine(known with { Version = define.Workflow.Version })).SequenceEqual(CommandCodec.Body(define)))
-        {
-            known = define.Workflow with { Version = (known?.Version ?? 0) + 1, Member = member };
-            _workflows.Set(known.Name, known);
-            context.Events.Add(new WorkflowChanged(known.Name));
-        }
-
-        return new WorkflowResult.Defined(known.Version);
-    }
-
-    internal CommandResult Apply(WorkflowDelete delete, in ApplyContext context)
-    {
-        if (!_workflows.Remove(delete.Name))
-        {
-            return new WorkflowResult.NotFound();
-        }
-
-        context.Events.Add(new WorkflowChanged(delete.Name));
-        return new CommandResult.Done();
-    }
-
     internal CommandResult Apply(RunStart start, in ApplyContext context)
     {
         var id = start.IdAt(context.Index);
@@ -112,9 +89,16 @@ public sealed partial class WorkflowTable : StateTable
             return known.Input.Span.SequenceEqual(start.Input.Span) ? Accepted(known, changed: false) : new WorkflowResult.Conflict("A run of this id was started with another input.");
         }
 
-        if (Get(start.Workflow) is not { } workflow)
+        if (Get(start.Workflow) is not { } current)
         {
             return new WorkflowResult.NotFound();
+        }
+
+        if (Get(start.Workflow, start.Version) is not { } workflow)
+        {
+            var oldest = ReplacedOf(start.Workflow).FirstOrDefault(current).Version;
+            return new WorkflowResult.Invalid(
+                "version", FormattableString.Invariant($"'version' must be {oldest} to {current.Version}."));
         }
 
         var awaiting = workflow.Steps.Where(step => step.Kind == StepKind.Proposal).ToList();
@@ -200,9 +184,9 @@ public sealed partial class WorkflowTable : StateTable
     /// <summary>A run that has not ended counts for the approvals that it can still open.</summary>
     internal override long? Measure(StateItem item) => item.Kind switch
     {
-        ItemKind.Whole => Get(item.Name)?.Size,
+        ItemKind.Whole => Get(item.Name)?.Size + ReplacedOf(item.Name).Sum(workflow => workflow.Size),
         ItemKind.Part when GetRun(item.Name, item.Part) is { } run => Math.Max(run.Size, run.HasEnded ? 0 : run.Workflow.GrowthOfRun(run.Input.Length)),
-        ItemKind.Wait when WaitOf(item.Name, item.Number) is { } wait => StateSize.Of(wait.Queue + wait.Worker),
+        ItemKind.Wait when WaitOf(item.Name, item.Number) is { } wait => wait.Size,
         ItemKind.Delivery when IsLeased(item.Name, item.Number) => 0,
         _ => null,
     };

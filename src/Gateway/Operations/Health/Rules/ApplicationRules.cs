@@ -12,6 +12,8 @@ internal sealed class ApplicationRules(
     ClusterClient cluster, TaskQueueMonitor taskQueues, FailedRunMeter runs, TimeProvider time)
     : IRuleArea
 {
+    private const int MaxNamedSteps = 10;
+
     /// <summary>All low accounts are read, because any limit would let the old ones hide a new one.</summary>
     private readonly ThrottledScan<LedgerAccount[]> _lowAccounts =
         new(() => cluster.Peek(state => state.Ledger.LowCount == 0 ? [] : state.Ledger.Low.ToArray()), time);
@@ -31,7 +33,9 @@ internal sealed class ApplicationRules(
     public static IEnumerable<Finding> UnattendedTasks(Facts facts) =>
         from queue in facts.TaskQueues
         where queue.UnattendedSince is not null
-        select Of(Named(queue.Name), new() { Tasks = queue.Backlog }, queue.Backlog) with { Since = queue.UnattendedSince };
+        let tasks = queue.UnhandledSteps?.Values.Sum() ?? queue.Backlog
+        let steps = queue.UnhandledSteps?.Keys.Take(MaxNamedSteps).ToList()
+        select Of(Named(queue.Name), new() { Tasks = tasks, Steps = steps }, tasks) with { Since = queue.UnattendedSince };
 
     [Finds(ProblemKinds.RunsStuck)]
     public static IEnumerable<Finding> StuckRuns(Facts facts)

@@ -47,8 +47,12 @@ internal static class ElectionEndpoints
     {
         var command = ElectionRequests.ToCommand(name.Value, request);
         var wait = ElectionRequests.WaitOf(request);
-        return Execute.By(
-            (cluster, headers, context) => cluster.ExecuteAsync(command, headers, context, async result =>
+        return Execute.By(ExecuteAsync, Standing(name, request.Candidate));
+
+        async Task<CommandResult> ExecuteAsync(ClusterClient cluster, WriteHeaders headers, HttpContext context)
+        {
+            await NameRivals.AwaitHoldersAsync(name.Value, (long)wait.TotalMilliseconds, cluster, context);
+            return await cluster.ExecuteAsync(command, headers, context, async result =>
             {
                 return result is CommandResult.ElectionStanding { Token: null }
                     ? await feed.ReadUntilAsync(
@@ -58,8 +62,8 @@ internal static class ElectionEndpoints
                         wait,
                         context.RequestAborted) ?? result
                     : result;
-            }),
-            Standing(name, request.Candidate));
+            });
+        }
     }
 
     /// <summary>Renews the lease of an election's leader, extending its term.</summary>

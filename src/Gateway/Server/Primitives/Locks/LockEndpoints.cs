@@ -72,8 +72,8 @@ internal static class LockEndpoints
     /// Acquires a lock or semaphore permits, and returns a fencing token. With <c>waitMs</c>, waits in the lock's queue. Closing the connection cancels a
     /// waiting request.
     /// </summary>
-    private static Execute<AcquireLockResponse> AcquireLock(SegmentName name, AcquireLockRequest request) => Execute.Command(
-        LockRequests.ToCommand(name.Value, request),
+    private static Execute<AcquireLockResponse> AcquireLock(SegmentName name, AcquireLockRequest request) => Execute.By(
+        AfterTerms(LockRequests.ToCommand(name.Value, request), [name.Value], request.WaitMs),
         (CommandResult.LockGranted granted, LeaseCalendar calendar) => LockViews.Of(name.Value, granted.Hold, calendar));
 
     /// <summary>Renews the lease on a held lock.</summary>
@@ -98,8 +98,11 @@ internal static class LockEndpoints
             new ForceReleaseLockResponse(name.Value, [.. forced.Released.Select(hold => LockViews.Of(hold, calendar))]));
 
     /// <summary>Acquires up to 64 locks atomically: either all or none. The request holds none of the locks while it waits.</summary>
-    private static Execute<AcquireLocksResponse> AcquireLocks(AcquireLocksRequest request, HttpContext context) => Execute.Command(
-        Permitted(LockRequests.ToCommand(request), request.Locks.Select(part => part.Name), context),
+    private static Execute<AcquireLocksResponse> AcquireLocks(AcquireLocksRequest request, HttpContext context) => Execute.By(
+        AfterTerms(
+            Permitted(LockRequests.ToCommand(request), request.Locks.Select(part => part.Name), context),
+            request.Locks.Select(part => part.Name),
+            request.WaitMs),
         (CommandResult.LocksGranted granted, LeaseCalendar calendar) =>
             new AcquireLocksResponse(request.Owner, [.. granted.Holds.Select(each => LockViews.Of(each.Lock, each.Hold, calendar))]));
 
@@ -113,6 +116,13 @@ internal static class LockEndpoints
         Permitted(commands, request.Locks.Select(part => part.Name), context),
         (CommandResult.Batched batched, LeaseCalendar calendar) =>
             new HeldLocksResponse(request.Owner, [.. request.Locks.Zip(batched.Results, (part, result) => LockViews.Of(part, result, calendar))]));
+
+    private static Func<ClusterClient, WriteHeaders, HttpContext, Task<CommandResult>> AfterTerms(
+        Command acquire, IEnumerable<string> locks, long? waitMs) => async (cluster, headers, context) =>
+        {
+            await NameRivals.AwaitTermsAsync(locks, waitMs ?? 0, cluster, context);
+            return await cluster.ExecuteAsync(acquire, headers, context);
+        };
 
     /// <exception cref="RefusedRequestException">The caller may not use one of the locks.</exception>
     private static Command Permitted(Command command, IEnumerable<string> locks, HttpContext context)

@@ -28,9 +28,12 @@ internal static class TaskEndpoints
     /// <summary>Returns a task queue's workers, backlog and oldest task. A queue that has never been used is empty.</summary>
     private static Query<TaskQueueView> GetTaskQueue(SegmentName name, TaskQueueMonitor queues) => Query.Of(state => queues.Get(state, name.Value));
 
-    /// <summary>Leases the oldest workflow task in a task queue to a worker. Closing the connection cancels a waiting request.</summary>
+    /// <summary>Leases the oldest workflow task in a task queue that the worker handles. Closing the connection cancels a waiting request.</summary>
     private static Execute<TakeTaskResponse> TakeTask(SegmentName name, TakeTaskRequest request, ClusterClient cluster) => Execute.Command(
-        new TaskTake(name.Value, Names.Require("worker", request.Worker), WorkflowRequests.LeaseOf(request.LeaseMs), Durations.Require("waitMs", request.WaitMs, 0, WorkflowEndpoints.MaxWaitMs) ?? 0),
+        new TaskTake(name.Value, Names.Require("worker", request.Worker), WorkflowRequests.LeaseOf(request.LeaseMs), Durations.Require("waitMs", request.WaitMs, 0, WorkflowEndpoints.MaxWaitMs) ?? 0)
+        {
+            Steps = WorkflowRequests.StepsOf(request.Steps),
+        },
         (WorkflowResult result, LeaseCalendar calendar) => result switch
         {
             WorkflowResult.Taken task => new TakeTaskResponse(WorkflowViews.Of(name.Value, task, cluster.Peek(state => state.Workflows.GetRun(task.Workflow, task.Run)?.Workflow), calendar)),

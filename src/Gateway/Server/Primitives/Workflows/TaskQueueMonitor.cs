@@ -21,6 +21,7 @@ internal sealed class TaskQueueMonitor(TimeProvider time) : IStateFollower
     private static readonly TimeSpan Stall = TimeSpan.FromMinutes(15);
 
     private readonly Dictionary<string, Dictionary<string, DateTimeOffset>> _leases = new(StringComparer.Ordinal);
+    private readonly DeclaredSteps _declared = new();
     private long _lastTransition;
     private DateTimeOffset _evictedAt;
 
@@ -36,6 +37,11 @@ internal sealed class TaskQueueMonitor(TimeProvider time) : IStateFollower
             else if (change.Events[i] is TaskReported report)
             {
                 Remember(report.Queue, report.Worker, Times.Of(report.At));
+            }
+            else if (change.Events[i] is StepsDeclared declared)
+            {
+                _declared.Note(declared);
+                Remember(declared.Queue, declared.Worker, Times.Of(declared.At));
             }
         }
     }
@@ -63,9 +69,15 @@ internal sealed class TaskQueueMonitor(TimeProvider time) : IStateFollower
             .ToList();
         var oldest = state.Workflows.Oldest(name) is { } task ? new ReadyTaskView(task.Workflow, task.Run, task.Step, Times.Of(task.ReadyAt)) : null;
         DateTimeOffset? idleSince = oldest is null ? null : workers.Select(worker => worker.LastRequestAt).Concat(leases.Values).Append(oldest.ReadyAt).Max();
+        var isUnattended = workers.Count == 0 || now - idleSince >= Stall;
+        var unhandled = isUnattended ? [] : _declared.Unhandled(state, name, workers.Select(each => each.Name), claims);
+        var unhandledSince = unhandled.Min(step => (DateTimeOffset?)Times.Of(step.ReadyAt));
         return new(
             name, state.Workflows.Backlog(name), claims.Count(claim => claim.IsLease), oldest, workers.Count, [.. workers.Take(MaxListedWorkers)],
-            workers.Count == 0 || now - idleSince >= Stall ? idleSince : null);
+            isUnattended ? idleSince : unhandledSince)
+        {
+            UnhandledSteps = unhandled is [] ? null : unhandled.ToDictionary(step => step.Step, step => (long)step.Tasks),
+        };
     }
 
     /// <param name="seen">Transitions are numbered across all runs. Those up to this number belong to earlier batches.</param>

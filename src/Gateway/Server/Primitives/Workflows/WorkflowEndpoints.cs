@@ -64,7 +64,8 @@ internal static class WorkflowEndpoints
     private static Query<WorkflowView> GetWorkflow(SegmentName name) => Query.Of(state => state.Workflows.Get(name.Value), (workflow, _) => WorkflowViews.Of(workflow), new WorkflowResult.NotFound());
 
     /// <summary>
-    /// Creates or updates a workflow definition, which applies to new runs only. An identical definition has no effect. The caller needs write access to the
+    /// Creates or updates a workflow definition, which applies to new runs only. An identical definition has no effect. Nor has one that
+    /// was replaced, unless the request has a precondition. The caller needs write access to the
     /// workflow's task queues. A dry run only validates the definition, and returns the currently stored version, or 0 if there is none.
     /// </summary>
     private static async Task<Execute<WorkflowView>> PutWorkflow(
@@ -77,17 +78,37 @@ internal static class WorkflowEndpoints
             context.Rights().Require(AccessAreas.Workflows, AccessLevels.Write, queue);
         }
 
-        var define = new WorkflowDefine(workflow);
+        var cluster = context.RequestServices.GetRequiredService<ClusterClient>();
+        var define = new WorkflowDefine(workflow) { MayRevert = precondition.Expected > 0 };
         if (!dryRun.Value)
         {
-            return precondition.Write(
-                define, (WorkflowResult.Defined defined) => WorkflowViews.Of(workflow with { Version = defined.Version }));
+            return precondition.Write(define, (WorkflowResult.Defined defined) => cluster.Peek(
+                state => Replaced(state, workflow.Name, defined.Version)
+                    ?? WorkflowViews.Of(workflow with { Version = defined.Version })));
         }
 
-        var cluster = context.RequestServices.GetRequiredService<ClusterClient>();
-        var stored = await cluster.ReadAsync(state => state.Workflows.Get(name.Value), context.RequestAborted);
-        var view = WorkflowViews.Of(workflow with { Version = stored?.Version ?? 0 });
-        return precondition.DryRun(define, cluster, view with { Revision = ObjectRevision.Of(stored) });
+        var view = await cluster.ReadAsync(Preview, context.RequestAborted);
+        return precondition.DryRun(define, cluster, view);
+
+        WorkflowView Preview(ClusterState state)
+        {
+            var stored = state.Workflows.Get(name.Value);
+            return Replaced(state, name.Value, state.Workflows.VersionLike(define)?.Version)
+                ?? WorkflowViews.Of(workflow with { Version = stored?.Version ?? 0 }) with { Revision = ObjectRevision.Of(stored) };
+        }
+    }
+
+    /// <summary>It has no revision, so that a caller that sends it back does not restore it.</summary>
+    /// <returns>Null unless the version has been replaced.</returns>
+    private static WorkflowView? Replaced(ClusterState state, string name, long? version)
+    {
+        var current = state.Workflows.Get(name)?.Version;
+        if (!(version < current) || state.Workflows.Get(name, version) is not { } replaced)
+        {
+            return null;
+        }
+
+        return WorkflowViews.Of(replaced) with { Revision = null, ReplacedBy = current };
     }
 
     /// <summary>Deletes a workflow definition. Existing runs continue.</summary>
@@ -123,7 +144,13 @@ internal static class WorkflowEndpoints
             throw new InvalidArgumentException("proposals", "'proposals' names a proposal that does not exist or that you may not read.");
         }
 
-        return RepeatedRunRequests.Start(new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited));
+        if (request.Version < 1)
+        {
+            throw new InvalidArgumentException("version", "'version' must be at least 1.");
+        }
+
+        var start = new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited);
+        return RepeatedRunRequests.Start(start with { Version = request.Version });
     }
 
     /// <summary>Returns a workflow run's status and the history of each step. Optionally waits until the run changes or ends.</summary>

@@ -29,6 +29,14 @@ internal static class WorkflowRequests
 
     public static long LeaseOf(long? ms) => Durations.Require("leaseMs", ms, MinMs, DayMs) ?? 30_000;
 
+    /// <summary>The steps that a worker declares; null if it declares none.</summary>
+    public static string[]? StepsOf(IReadOnlyList<string>? steps) => steps switch
+    {
+        null => null,
+        { Count: 0 or > Workflow.MaxSteps } => throw Invalid("steps", $"must have 1 to {Workflow.MaxSteps} names"),
+        _ => [.. steps.Select(step => Names.Require("steps", step)).Distinct()],
+    };
+
     /// <summary>The steps' names with their places in the request, by depth-first search.</summary>
     private static OrderedDictionary<string, int> TopologicalOrder(IReadOnlyList<StepDefinition> steps)
     {
