@@ -23,7 +23,7 @@ internal sealed record BenchOptions(
     [
         "queues", "raft", "snapshot", "longqueue", "blobs", "regions", "flood", "signin", "tls", "archive", "engine", "observing", "workflows",
         "procedures", "ledger", "byzantine", "kafka", "redis", "discovery", "kafka-groups", "jobs", "opening", "celery", "past",
-        "watching", "retries", "idle",
+        "watching", "retries", "objects",
     ];
 
     private static readonly string[] Parts = [.. DefaultParts, .. OtherParts, "earlier"];

@@ -56,7 +56,7 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await PartAsync("observing", ObservingPart.Title, () => ObservingPart.MeasureAsync(workspace, cancel), cancel);
         await PartAsync("kafka-groups", KafkaGroupsPart.Title, () => KafkaGroupsPart.MeasureAsync(workspace, cancel), cancel);
         await PartAsync("discovery", DiscoveryPart.Title, () => DiscoveryPart.MeasureAsync(workspace, options, cancel), cancel);
-        await PartAsync("idle", IdlePart.Title, () => IdlePart.MeasureAsync(workspace, options, cancel), cancel);
+        await PartAsync("objects", IdlePart.Title, () => IdlePart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("jobs", JobsPart.Title, () => JobsPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync(
             "watching", WatchingPart.Title, () => WatchingPart.MeasureAsync(workspace, options, cancel), cancel);

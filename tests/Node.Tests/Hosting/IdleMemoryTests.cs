@@ -21,6 +21,10 @@ public sealed class IdleMemoryTests
     [InlineData(1, 300)]
     public void A_heap_with_many_objects_or_bytes_is_not_compacted(int markMs, long liveMiB) => Assert.Equal("....bbb...", Run("B.........", markMs, liveMiB));
 
+    [Fact]
+    public void A_heap_that_is_too_large_is_measured_again_only_after_allocating_its_size() =>
+        Assert.Equal("....bbb..............bbb", Run("B......B......BBBB......", markMs: 1, liveMiB: 300));
+
     private static string Run(string work, int markMs, long liveMiB)
     {
         var heap = new FakeHeap(TimeSpan.FromMilliseconds(markMs), liveMiB << 20);

@@ -32,6 +32,7 @@ public sealed class IdleMemory : IDisposable
     private readonly Timer? _timer;
     private long _allocated;
     private long _burst;
+    private long _neededBurst = BurstBytes;
     private int _idleIntervals;
 
     /// <param name="idleBytesPerSecond">The process is idle while it allocates less than this.</param>
@@ -77,23 +78,39 @@ public sealed class IdleMemory : IDisposable
             {
                 (_burst, _idleIntervals) = (_burst + _allocated - before, 0);
             }
-            else if (_burst >= BurstBytes && ++_idleIntervals >= IdleIntervals && (TryRelease() || _idleIntervals == IdleIntervals + MaxAttempts - 1))
+            else if (_burst >= _neededBurst)
             {
-                (_burst, _idleIntervals) = (0, 0);
+                _idleIntervals++;
+                ReleaseIfDue();
             }
         }
     }
 
-    private bool TryRelease()
+    private void ReleaseIfDue()
     {
-        var (duration, liveBytes) = _heap.CollectInBackground(limit: _maxPause);
-        if ((duration * PassesPerCompaction) + TimeSpan.FromMilliseconds(liveBytes / CopiedBytesPerMs) > _maxPause)
+        if (_idleIntervals < IdleIntervals)
         {
-            return false;
+            return;
         }
 
-        _heap.CompactAndRelease();
-        return true;
+        var (duration, liveBytes) = _heap.CollectInBackground(limit: _maxPause);
+        if ((duration * PassesPerCompaction) + TimeSpan.FromMilliseconds(liveBytes / CopiedBytesPerMs) <= _maxPause)
+        {
+            _heap.CompactAndRelease();
+            _neededBurst = BurstBytes;
+        }
+        else if (_idleIntervals == IdleIntervals + MaxAttempts - 1)
+        {
+            // Each measurement marks the whole heap. Periodic work must not repeat it for a heap that is too large.
+            _neededBurst = Math.Max(BurstBytes, liveBytes);
+        }
+        else
+        {
+            return;
+        }
+
+        _burst = 0;
+        _idleIntervals = 0;
     }
 
     private sealed class RuntimeHeap : IHeap
