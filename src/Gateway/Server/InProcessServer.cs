@@ -107,7 +107,7 @@ internal sealed class InProcessServer
             builder.Services.AddSingleton(_ => new LogLink(memory, new LogLinkOptions($"memory-{Guid.NewGuid():N}")).Cluster);
         }
 
-        var gateway = new InProcessServer(builder.Build(), memory is not null);
+        var gateway = new InProcessServer(BuildApart(builder), memory is not null);
         try
         {
             return gateway.Start();
@@ -117,6 +117,18 @@ internal sealed class InProcessServer
             gateway.Stop();
             throw;
         }
+    }
+
+    /// <summary>A test factory would take a host that is built in its execution context for the application's.</summary>
+    private static WebApplication BuildApart(WebApplicationBuilder builder)
+    {
+        Task<WebApplication> built;
+        using (ExecutionContext.SuppressFlow())
+        {
+            built = Task.Factory.StartNew(builder.Build, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+
+        return built.GetAwaiter().GetResult();
     }
 
     /// <summary>All other sections belong to the application.</summary>

@@ -23,6 +23,7 @@ internal static class QueueSteps
             "enqueue" => new QueueEnqueue(name, [.. Enumerable.Range(0, 1 + (b % 3)).Select(i => Message(b + i, c + i))]),
             "dequeue" => new QueueDequeue(name, $"consumer{b % 3}", 1 + (c % 4), c % 2 == 0 ? null : 5 + (c % 30), c % 3 == 0 ? b % 40 : 0),
             "ack" => new QueueAck(name, Receipts(queue, b, c)),
+            "nack" when b % 3 == 0 => new QueueFail(name, Receipts(queue, b, c), $"error {c}", c % 2 == 0 ? null : c % 20, b % 4 == 0),
             "nack" => new QueueNack(name, Receipts(queue, b, c), c % 2 == 0 ? 0 : c % 20),
             "extend" => new QueueExtend(name, Receipts(queue, b, c), c % 2 == 0 ? null : 10 + (c % 20)),
             "purge" => new QueuePurge(name, (MessageState)(1 + (b % 4)), c % 2 == 0 ? null : c % 4),
@@ -41,7 +42,10 @@ internal static class QueueSteps
         MaxLength: c % 3 == 0 ? 4 + (b % 5) : null,
         MaxBytes: c % 5 == 0 ? 20 : null,
         c % 2 == 0 ? QueueOverflow.Reject : QueueOverflow.DropOldest,
-        DedupWindowMs: b % 4 == 0 ? 0 : 30);
+        DedupWindowMs: b % 4 == 0 ? 0 : 30)
+    {
+        Retries = b % 5 == 0 ? QueueRetries.Default : new(b % 7, c % 30),
+    };
 
     private static NewMessage Message(int b, int c) => new(
         new byte[1 + (b % 4)],

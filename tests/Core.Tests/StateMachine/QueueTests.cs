@@ -31,6 +31,16 @@ public sealed class QueueTests
                 got.Select(message => message.Body.Span[0]));
         });
 
+    [Theory]
+    [InlineData(1000, 64_000, 1, 1000)]
+    [InlineData(1000, 64_000, 3, 4000)]
+    [InlineData(1000, 64_000, 1_000_000, 64_000)]
+    [InlineData(0, 64_000, 9, 0)]
+    [InlineData(300_000, 64_000, 2, 300_000)]
+    [InlineData(2_592_000_000, 2_592_000_000, 40, 2_592_000_000)]
+    public void RetryDelay_Doubles_UpToItsMaximum(long first, long max, int deliveries, long expected) =>
+        Assert.Equal(expected, new QueueRetries(first, max).DelayAfter(deliveries));
+
     [Fact]
     public void Nack_WithoutDelay_PutsTheMessageBackToItsPlace()
     {

@@ -177,6 +177,17 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
+    public void Queue_ThatIsPaused_HasOnlyThatProblem()
+    {
+        var judge = new HealthJudge();
+        var queue = new QueueFacts("q", 5, 0, Now.AddHours(-1), null) { IsPaused = true, Trend = new(1, null, null, null) };
+
+        Assert.Empty(judge.Judge(Of(new QueueRules.Facts(queue))).View.Items);
+        var problem = Assert.Single(judge.Judge(new(Now.AddMinutes(10), new QueueRules.Facts(queue))).View.Items);
+        Assert.Equal("Queue 'q' is paused and has 5 ready messages.", problem.Message);
+    }
+
+    [Fact]
     public void Queue_ThatGrows_IsAProblemAfterTenMinutes_AlsoForAGatewayThatHasJustStarted()
     {
         var (judge, later) = (new HealthJudge(), Now.AddMinutes(10));

@@ -14,7 +14,7 @@ public sealed class ReplayClassificationTests
         documents_blocked double_signing
         election_vacant follower_away follower_behind format_old gateway_missing
         glass_broken leaders_lost ledger_account_low link_expired link_frozen link_stalled
-        lock_awaited log_untrimmed member_slashed node_too_small queue_abandoned queue_behind queue_full queue_growing queue_unattended quota_full quota_near
+        lock_awaited log_untrimmed member_slashed message_stuck node_too_small queue_abandoned queue_behind queue_full queue_growing queue_paused queue_unattended quota_full quota_near
         region_away region_behind runs_failed runs_stuck stake_unweighted tasks_unattended time_ahead
         """;
 

@@ -57,7 +57,7 @@ public sealed partial class ClusterState
     /// <summary>Finishing work has a reserve, because refusing it would repeat that work or keep a lock held.</summary>
     private long KeyCapacityFor(Command command)
     {
-        if (command is QueueAck or QueueNack or TaskReport or LockRelease or ElectionResign or SessionClose)
+        if (command is QueueAck or QueueNack or QueueFail or TaskReport or LockRelease or ElectionResign or SessionClose)
         {
             return KeyCapacity + (KeyCapacity / 8);
         }

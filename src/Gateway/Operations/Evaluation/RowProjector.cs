@@ -144,6 +144,7 @@ internal static class RowProjector
     private static string OfQueue(SystemQueue row, List<Verdict> verdicts) => row switch
     {
         { Queue: { } own } when own.Ready + own.Delayed >= own.Configuration.MaxLength => SystemStates.Full,
+        { Queue.IsPaused: true, State: SystemStates.Ok or SystemStates.Pending } => SystemStates.Paused,
 
         // The alert on a backlog is pending as soon as one message waits for a consumer that is working.
         { State: SystemStates.Pending, Problems: [ProblemKinds.QueueBehind] } => SystemStates.Busy,

@@ -31,7 +31,7 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
         ("delayed", long? (SystemQueue row) => row.Queue?.Delayed ?? row.Jobs?.Delayed),
         ("inFlight", long? (SystemQueue row) => row.Queue?.InFlight ?? row.Jobs?.Active),
         ("dead", long? (SystemQueue row) => row.Queue?.Dead ?? row.Jobs?.Failed),
-        ("paused", long? (SystemQueue row) => row.Jobs?.IsPaused is { } isPaused ? Convert.ToInt64(isPaused) : null),
+        ("paused", long? (SystemQueue row) => (row.Jobs?.IsPaused ?? row.Queue?.IsPaused) is { } isPaused ? Convert.ToInt64(isPaused) : null),
         ("enqueued", long? (SystemQueue row) => Thousandths(row.InPerSecond)),
         ("acked", long? (SystemQueue row) => Thousandths(row.OutPerSecond)),
         ("growth", long? (SystemQueue row) => Thousandths(row.Trend?.GrowthPerSecond)),

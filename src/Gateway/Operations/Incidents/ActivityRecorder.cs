@@ -30,7 +30,7 @@ internal sealed class ActivityRecorder(
 
     private static readonly byte[][] Actions = Utf8(
         "redriveQueue", "requeueMessages", "resumeRun", "cancelRun", "retrySyncQueue", "resolveConflict", "resolveConflicts", "undoConflict", "putQueue",
-        "putWorkflow", "putProcedure", "putLimit", "purgeQueue");
+        "putWorkflow", "putProcedure", "putLimit", "purgeQueue", "pauseQueue", "resumeQueue");
 
     private readonly Lock _gate = new();
     private readonly Allowance _keyWrites = new();

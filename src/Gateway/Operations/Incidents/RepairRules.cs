@@ -89,7 +89,10 @@ internal static class RepairRules
             // Settings can be saved without a change, so saving them counts only for the problem that they can cause.
             "putQueue" => kind == ProblemKinds.QueueFull,
             "redriveQueue" => state == MessageStates.Dead || (isCustom && state is null),
-            "requeueMessages" => isCustom && state is not (MessageStates.Ready or MessageStates.Dead),
+            "requeueMessages" => kind == ProblemKinds.MessageStuck
+                || (isCustom && state is not (MessageStates.Ready or MessageStates.Dead)),
+            "pauseQueue" => false,
+            "resumeQueue" => kind == ProblemKinds.QueuePaused,
             "purgeQueue" => state is null || state == (entry.Event.Arguments?.GetValueOrDefault("state") ?? state),
             "transferLeadership" or "holdElection" => isCustom || kind == ProblemKinds.NoQuorum,
             "healLink" or "retrySyncQueue" or "triggerSync" => kind != ProblemKinds.DeletionsHeld,
@@ -141,6 +144,7 @@ internal static class RepairRules
     private static string? MessageStateOf(HealthProblem problem) => problem.Kind switch
     {
         ProblemKinds.DeadLetters => MessageStates.Dead,
+        ProblemKinds.MessageStuck => MessageStates.InFlight,
         ProblemKinds.QueueFull => null,
         ProblemKinds.Custom => problem.Target.Series?.Labels.GetValueOrDefault("state"),
         _ => MessageStates.Ready,

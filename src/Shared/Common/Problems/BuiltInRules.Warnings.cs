@@ -71,6 +71,16 @@ internal static partial class BuiltInRules
         {
             QueueRank = 5, NeedsWrites = true, WorsensTo = [ProblemKinds.QueueUnattended, ProblemKinds.QueueAbandoned],
         },
+        new(ProblemKinds.MessageStuck, ObjectKind.Queue, Warning, 60, "queue.visibility_timeouts_in_flight >= 20",
+            "Restart the consumer if its handler hangs. If the work takes that long, raise the queue's visibility timeout.")
+        {
+            QueueRank = 3, NeedsWrites = true,
+        },
+        new(ProblemKinds.QueuePaused, ObjectKind.Queue, Warning, 600, "queue.ready_while_paused > 0",
+            "Resume the queue, or silence this alert while the pause is intended.")
+        {
+            QueueRank = 2, NeedsWrites = true,
+        },
         new(ProblemKinds.LockAwaited, ObjectKind.Lock, Warning, 10, "lock.times_the_usual_hold_or_wait >= 3",
             "Check whether the holder is still working. If it is not, force-release the lock.")
         {

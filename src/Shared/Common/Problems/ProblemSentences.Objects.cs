@@ -15,6 +15,9 @@ internal static partial class ProblemSentences
         ProblemKinds.QueueBehind =>
             $"Queue '{name}' {t.Is} backlogged: {t.Waiting(queue.Ready, "message")} for its consumers.",
         ProblemKinds.QueueGrowing => $"Queue '{name}' {t["keeps", "kept"]} growing: {t.Waiting(queue.Ready, "message")}.",
+        ProblemKinds.MessageStuck =>
+            Invariant($"Queue '{name}' {t.Has} a stuck message: its consumer {t["keeps", "kept"]} extending message {queue.Message}."),
+        ProblemKinds.QueuePaused => $"Queue '{name}' {t.Is} paused and {t.Has} {Many(queue.Ready, "ready message")}.",
         ProblemKinds.DeadLetters => $"Queue '{name}' {t.Has} {Many(queue.Dead, "dead letter")}.",
         _ => null,
     };

@@ -13,6 +13,14 @@ public sealed record QueueEvidence
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Dead { get; init; }
 
+    /// <summary>The id of the message that has been in flight for too long.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Message { get; init; }
+
+    /// <summary>When that message was delivered.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? DeliveredAt { get; init; }
+
     /// <summary>The whole percent of its nearer limit that the queue has reached.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? PercentOfLimit { get; init; }

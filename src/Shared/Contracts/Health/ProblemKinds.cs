@@ -84,6 +84,12 @@ public static class ProblemKinds
     /// <summary>A queue has not become shorter for ten minutes, and is longer than before.</summary>
     public const string QueueGrowing = "queue_growing";
 
+    /// <summary>A consumer keeps extending a message. Value: the visibility timeouts that the delivery has lasted.</summary>
+    public const string MessageStuck = "message_stuck";
+
+    /// <summary>A paused queue has ready messages. Value: the ready messages.</summary>
+    public const string QueuePaused = "queue_paused";
+
     /// <summary>Clients wait for a lock much longer than usual. Value: the waiters. Detail: the holders.</summary>
     public const string LockAwaited = "lock_awaited";
 

@@ -35,7 +35,12 @@ public sealed record EnqueuedMessageView(long Id, bool Duplicate);
 public sealed record DequeueRequest(int? Max = null, long? VisibilityMs = null, long? WaitMs = null, string? Consumer = null) : IWaitingRequest;
 
 /// <param name="Messages">The messages, highest priority first and FIFO within a priority. Empty if none were available.</param>
-public sealed record DequeueResponse(IReadOnlyList<DeliveredMessage> Messages);
+public sealed record DequeueResponse(IReadOnlyList<DeliveredMessage> Messages)
+{
+    /// <summary>The visibility timeout of these deliveries in milliseconds. Absent without a message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? VisibilityMs { get; init; }
+}
 
 /// <param name="Id">The message id, which is the same in every delivery.</param>
 /// <param name="Receipt">Identifies this delivery in ack, nack and extend requests. Valid until <paramref name="VisibleAt"/>.</param>
@@ -58,14 +63,23 @@ public sealed record AckRequest(IReadOnlyList<string> Receipts);
 
 /// <param name="Receipts">1 to 1,000 receipts returned by dequeue.</param>
 /// <param name="DelayMs">
-/// Milliseconds until redelivery: at most 2,592,000,000. With 0 (default), messages return to their original positions immediately; with a delay, to the end of
-/// the queue.
+/// Milliseconds until redelivery: at most 2,592,000,000. With 0, messages return to their original positions immediately; with a delay, to the end of
+/// the queue. Default: the queue's retry delay if there is an <c>error</c>, and otherwise 0.
 /// </param>
 /// <param name="Uncounted">
 /// If true, this delivery does not count toward <c>maxDeliveries</c>. Use it when the consumer is shutting down. Cannot be combined with a delay.
 /// </param>
 /// <example>{ "receipts": ["1-1"], "delayMs": 5000 }</example>
-public sealed record NackRequest(IReadOnlyList<string> Receipts, long? DelayMs = null, bool? Uncounted = null);
+public sealed record NackRequest(IReadOnlyList<string> Receipts, long? DelayMs = null, bool? Uncounted = null)
+{
+    /// <summary>Why the delivery failed. The message keeps the first 1,000 characters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Error { get; init; }
+
+    /// <summary>False makes the messages dead letters immediately. It needs an <c>error</c>. Default true.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Retry { get; init; }
+}
 
 /// <param name="Receipts">1 to 1,000 receipts returned by dequeue.</param>
 /// <param name="VisibilityMs">The new visibility timeout in milliseconds, counted from now: 1 to 86,400,000. Null: the queue's setting.</param>
@@ -104,6 +118,10 @@ public sealed record PurgeResponse(long Purged, long Remaining)
 /// <example>{ "max": 100 }</example>
 public sealed record RedriveRequest(IReadOnlyList<long>? Ids = null, int? Max = null)
 {
+    /// <summary>The id of a group of errors. Only its dead letters are moved. Cannot be combined with <c>ids</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ErrorGroup { get; init; }
+
     /// <summary>
     /// The <c>asOf</c> of a dry run. Messages that have entered the state since that dry run are left alone.
     /// </summary>
@@ -153,4 +171,9 @@ public sealed record QueueMessageView(
     DateTimeOffset EnqueuedAt,
     DateTimeOffset Since,
     DateTimeOffset? DueAt,
-    string? Consumer);
+    string? Consumer)
+{
+    /// <summary>Why the last delivery failed. It is <c>(hidden)</c> unless the caller may read the queue's payloads.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Error { get; init; }
+}

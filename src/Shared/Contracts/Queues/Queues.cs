@@ -30,7 +30,17 @@ public sealed record QueueConfiguration(
     long? MaxLength = null,
     long? MaxBytes = null,
     string? Overflow = null,
-    long? DedupWindowMs = null) : IDefinitionSettings;
+    long? DedupWindowMs = null) : IDefinitionSettings
+{
+    /// <summary>
+    /// Milliseconds until a message is delivered again after its first failure: 0 to 2,592,000,000. The delay
+    /// doubles with each further failure. Default 1,000.
+    /// </summary>
+    public long? RetryDelayMs { get; init; }
+
+    /// <summary>The limit of that doubling in milliseconds: 0 to 2,592,000,000. Default 64,000.</summary>
+    public long? MaxRetryDelayMs { get; init; }
+}
 
 /// <summary>A queue's settings. They can be top-level members, or members of <c>configuration</c> as in responses.</summary>
 /// <param name="MaxDeliveries">Overrides <c>configuration.maxDeliveries</c>.</param>
@@ -48,7 +58,14 @@ public sealed record PutQueueRequest(
     long? MaxBytes = null,
     string? Overflow = null,
     long? DedupWindowMs = null,
-    QueueConfiguration? Configuration = null);
+    QueueConfiguration? Configuration = null)
+{
+    /// <summary>Overrides <c>configuration.retryDelayMs</c>.</summary>
+    public long? RetryDelayMs { get; init; }
+
+    /// <summary>Overrides <c>configuration.maxRetryDelayMs</c>.</summary>
+    public long? MaxRetryDelayMs { get; init; }
+}
 
 /// <summary>The values of <see cref="QueueConfiguration.Overflow"/>.</summary>
 public static class QueueOverflows
@@ -75,6 +92,9 @@ public sealed record PutQueueResponse(string Name, bool Created, QueueConfigurat
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
 }
+
+/// <param name="Changed">False if the queue already was in that state.</param>
+public sealed record PauseQueueResponse(string Name, bool IsPaused, bool Changed);
 
 /// <param name="Messages">The number of messages deleted.</param>
 public sealed record DeleteQueueResponse(string Name, long Messages);
@@ -110,6 +130,10 @@ public sealed record QueueView(
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. It covers the configuration.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
+
+    /// <summary>Whether deliveries are paused. Absent if they are not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPaused { get; init; }
 
     /// <summary>The trend of the ready messages, without its history. Only the live topic has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -47,6 +47,10 @@ public sealed record StartRunRequest([property: Name] string? Id = null, JsonEle
     /// <summary>The version of the definition: the current one (default), or one of the 20 before it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Version { get; init; }
+
+    /// <summary>A W3C <c>traceparent</c>. The run's tasks have it, so that their workers continue the trace.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TraceParent { get; init; }
 }
 
 /// <param name="Payload">Becomes the step's output. At most 65,536 bytes.</param>
@@ -60,7 +64,12 @@ public sealed record RunResponse(string Workflow, string Id, string Status, bool
 /// <param name="Status">One of <see cref="RunStatuses"/>.</param>
 /// <param name="Active">The currently active steps.</param>
 /// <param name="Completed">The number of completed steps, out of <paramref name="Steps"/>.</param>
-public sealed record RunSummary(string Workflow, string Id, string Status, IReadOnlyList<string> Active, int Completed, int Steps, DateTimeOffset StartedAt, DateTimeOffset ChangedAt, string? Error) : RegionalItem;
+public sealed record RunSummary(string Workflow, string Id, string Status, IReadOnlyList<string> Active, int Completed, int Steps, DateTimeOffset StartedAt, DateTimeOffset ChangedAt, string? Error) : RegionalItem
+{
+    /// <summary>The version of the definition that the run uses.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Version { get; init; }
+}
 
 /// <param name="Version">The version of the definition that the run started with and continues to use.</param>
 /// <param name="Status">One of <see cref="RunStatuses"/>.</param>

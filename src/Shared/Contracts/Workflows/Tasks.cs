@@ -37,6 +37,10 @@ public sealed record WorkflowTask(
     /// <summary>The version of the workflow's definition that the run uses.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Version { get; init; }
+
+    /// <summary>The W3C <c>traceparent</c> with which the run was started.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TraceParent { get; init; }
 }
 
 /// <param name="FencingToken">The fencing token of the leased task.</param>

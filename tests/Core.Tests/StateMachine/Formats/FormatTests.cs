@@ -6,6 +6,7 @@ using Quorate.Core.StateMachine.Cache;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Transactions;
+using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Core.Tests.StateMachine.Formats;
 
@@ -97,6 +98,7 @@ public sealed class FormatTests
         .. ConditionalBlobWrites(),
         FencedBlobCommit(),
         .. BoundQueueCommands(),
+        .. DeploymentCommands(),
         .. Of<CommandResult>("result", Replica.Bytes),
         .. Of<Condition>("condition", condition => Bytes(condition)),
     ];
@@ -112,6 +114,18 @@ public sealed class FormatTests
         return from command in commands
                let bytes = Bytes(command with { AsOf = new MessageBound(300, new(7)) })
                select $"command {command.GetType().Name} bound {Convert.ToHexStringLower(bytes)}";
+    }
+
+    private static IEnumerable<string> DeploymentCommands()
+    {
+        Command[] commands =
+        [
+            new QueueConfigure("a", QueueSettings.Default with { Retries = new(5, 300) }),
+            new WorkflowDefine(new("a", [], null, 5, 0)) { MayRevert = true },
+            new RunStart("a", "b", new byte[] { 49 }, []) { Version = 3, TraceParent = "c" },
+            new TaskTake("a", "b", 5, 0) { Steps = ["c"] },
+        ];
+        return commands.Select(command => $"command {command.GetType().Name} extended {Convert.ToHexStringLower(Bytes(command))}");
     }
 
     private static string FencedBlobCommit()

@@ -1,3 +1,4 @@
+using Quorate.Common.Problems;
 using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 namespace Quorate.Gateway.Tests.Systems;

@@ -77,14 +77,15 @@ public static class DefinitionRevision
         }
 
         var settings = queue.Settings;
-        return Digest(new ByteWriter()
+        var writer = new ByteWriter()
             .Time(queue.CreatedAt)
             .VarInt(settings.MaxDeliveries)
             .VarInt(settings.VisibilityMs)
             .OptionalInt64(settings.MaxLength)
             .OptionalInt64(settings.MaxBytes)
             .Byte((byte)settings.Overflow)
-            .VarInt(settings.DedupWindowMs));
+            .VarInt(settings.DedupWindowMs);
+        return Digest(QueueFormat.WriteIfSet(writer, settings.Retries));
     }
 
     public static long Of(DocumentCollection? collection)

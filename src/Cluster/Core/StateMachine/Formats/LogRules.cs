@@ -129,5 +129,11 @@ public readonly record struct LogRules
     /// <summary>Replaced workflow definitions are retained, and writing one of them again does not restore it.</summary>
     public bool KeepsWorkflowVersions => _format >= 12;
 
+    /// <summary>A message keeps the error of its last delivery, also if that has timed out.</summary>
+    public bool StoresDeliveryErrors => _format >= 12;
+
+    /// <summary>A run keeps the trace in which it was started.</summary>
+    public bool StoresRunTraces => _format >= 12;
+
     public static LogRules Of(int format) => new(format);
 }

@@ -73,7 +73,7 @@ public sealed partial class LockTable
             return null;
         }
 
-        return together ? new CommandResult.LocksHeld(led) : new CommandResult.LockHeld(led[0].Holds);
+        return together ? new CommandResult.LocksHeld(led) : new CommandResult.LockHeld(led[0].Holders);
     }
 
     /// <summary>The answer to an owner that waits for one of the locks already; null when it does not.</summary>

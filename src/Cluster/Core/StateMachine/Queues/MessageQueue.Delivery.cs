@@ -3,11 +3,16 @@ namespace Quorate.Core.StateMachine.Queues;
 /// <summary>How messages go out: to consumers that ask and consumers that wait, and back from them.</summary>
 public sealed partial class MessageQueue
 {
+    /// <summary>It is part of the state, so it must never change.</summary>
+    private const string TimedOut = "The visibility timeout expired. The consumer died, or did not respond in time.";
+
+    private bool CanDeliver => Ready > 0 && !IsPaused;
+
     internal QueueResult Apply(QueueDequeue dequeue, in ApplyContext context)
     {
         ForgetConsumers(context);
         var visibility = dequeue.VisibilityMs ?? Settings.VisibilityMs;
-        if (Ready > 0 || dequeue.WaitMs <= 0)
+        if (CanDeliver || dequeue.WaitMs <= 0)
         {
             return new QueueResult.Delivered(Deliver(dequeue.Consumer, dequeue.Max, visibility, context));
         }
@@ -53,11 +58,40 @@ public sealed partial class MessageQueue
         NoteActivity(held, context);
         foreach (var message in held)
         {
-            GiveBack(message, nack.DelayMs, context);
+            GiveBack(message, error: null, nack.DelayMs, context);
         }
 
         ServeWaiting(context);
         return new QueueResult.Settled(held.Count, stale);
+    }
+
+    internal QueueResult Apply(QueueFail fail, in ApplyContext context)
+    {
+        var (held, stale) = Held(fail.Receipts, context);
+        NoteActivity(held, context);
+        foreach (var message in held)
+        {
+            if (fail.IsPermanent)
+            {
+                TakeBack(message, acked: false);
+                Bury(message with { Error = fail.Error }, context);
+            }
+            else
+            {
+                GiveBack(message, fail.Error, fail.DelayMs ?? Settings.Retries.DelayAfter(message.Deliveries), context);
+            }
+        }
+
+        ServeWaiting(context);
+        return new QueueResult.Settled(held.Count, stale);
+    }
+
+    internal QueueResult Apply(QueuePause pause, in ApplyContext context)
+    {
+        var changed = IsPaused != pause.IsPaused;
+        IsPaused = pause.IsPaused;
+        ServeWaiting(context);
+        return new QueueResult.PauseSet(IsPaused, changed);
     }
 
     /// <remarks>The queue's counters go on counting the delivery: whoever reads them expects them to grow.</remarks>
@@ -84,9 +118,11 @@ public sealed partial class MessageQueue
     {
         var (held, stale) = Held(extend.Receipts, context);
         NoteActivity(held, context);
-        var due = context.Lease.AddMs(extend.VisibilityMs ?? Settings.VisibilityMs);
+        var visibility = extend.VisibilityMs ?? Settings.VisibilityMs;
+        var due = context.Lease.AddMs(visibility);
         foreach (var message in held)
         {
+            NoteExtended(message, visibility, context);
             _visibilityDue.Remove(message.Due, message.Id);
             Put(MessageState.InFlight, message with { Due = due });
         }
@@ -110,7 +146,7 @@ public sealed partial class MessageQueue
         for (; budget > 0 && _visibilityDue.TryTakeDue(context.Over, out var id); budget--)
         {
             _inFlight.TryGet(id, out var message);
-            GiveBack(message!, delayMs: 0, context);
+            GiveBack(message!, context.Rules.StoresDeliveryErrors ? TimedOut : null, delayMs: 0, context);
             ServeWaiting(context);
         }
 
@@ -132,7 +168,7 @@ public sealed partial class MessageQueue
 
     private void ServeWaiting(in ApplyContext context)
     {
-        while (Ready > 0 && _waits.Count > 0)
+        while (CanDeliver && _waits.Count > 0)
         {
             var first = _waits.All().First().Value;
             EndWait(first, Deliver(first.Consumer, first.Max, first.VisibilityMs, context), context);
@@ -154,7 +190,7 @@ public sealed partial class MessageQueue
         foreach (var (_, message) in _ready.All())
         {
             bytes += message.Size;
-            if (messages.Count >= max || (messages.Count > 0 && bytes > MaxDeliveredBytes))
+            if (IsPaused || messages.Count >= max || (messages.Count > 0 && bytes > MaxDeliveredBytes))
             {
                 break;
             }
@@ -211,9 +247,10 @@ public sealed partial class MessageQueue
         return (held, stale);
     }
 
-    private void GiveBack(QueueMessage message, long delayMs, in ApplyContext context)
+    private void GiveBack(QueueMessage message, string? error, long delayMs, in ApplyContext context)
     {
         TakeBack(message, acked: false);
+        message = message with { Error = error };
         if (message.Deliveries >= Settings.MaxDeliveries)
         {
             Bury(message, context);

@@ -52,7 +52,7 @@ public sealed partial class MessageQueue
         foreach (var message in chosen)
         {
             Take(MessageState.Dead, message);
-            MakeReady(message with { Deliveries = 0 }, atEnd: true, context);
+            MakeReady(message with { Deliveries = 0, Error = null }, atEnd: true, context);
         }
 
         ServeWaiting(context);

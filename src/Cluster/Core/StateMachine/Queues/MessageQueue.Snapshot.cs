@@ -4,7 +4,7 @@ namespace Quorate.Core.StateMachine.Queues;
 public sealed partial class MessageQueue
 {
     internal FrozenQueue Freeze() => new(
-        Name, CreatedAt, Settings, _counters, _ready.Freeze(), _delayed.Freeze(), _inFlight.Freeze(), _dead.Freeze(),
+        Name, CreatedAt, Settings, IsPaused, _counters, _ready.Freeze(), _delayed.Freeze(), _inFlight.Freeze(), _dead.Freeze(),
         _waits.Freeze(), _dedup.Freeze(), _consumers.Freeze());
 
     internal void Restore(MessageState state, QueueMessage message) => Put(state, message);
@@ -25,6 +25,7 @@ internal sealed record FrozenQueue(
     string Name,
     HlcTimestamp CreatedAt,
     QueueSettings Settings,
+    bool IsPaused,
     QueueCounters Counters,
     CowTree<(int Rank, long Position), QueueMessage>.Frozen Ready,
     CowTree<long, QueueMessage>.Frozen Delayed,

@@ -54,6 +54,7 @@ public sealed partial class MessageQueue
                 break;
             case MessageState.InFlight:
                 _inFlight.Remove(message.Id);
+                _extended?.Remove(message.Id);
                 _visibilityDue.Remove(message.Due, message.Id);
                 break;
             case MessageState.Dead:
@@ -83,6 +84,7 @@ public sealed partial class MessageQueue
                 break;
             case MessageState.InFlight:
                 _inFlight = NewById();
+                _extended = null;
                 _visibilityDue = new ExpiryIndex<long>(Comparer<long>.Default);
                 foreach (var consumer in Consumers().Where(consumer => consumer.InFlight > 0).ToList())
                 {

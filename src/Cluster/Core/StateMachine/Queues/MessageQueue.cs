@@ -11,7 +11,7 @@ namespace Quorate.Core.StateMachine.Queues;
 ///                                    ├──(nack, timeout)───────┤
 ///                                    └──(redrive)── dead ◀────┘ delivered too often
 /// </code>
-/// Invariants: 1. a message is in one tree; 2. the counters add up (<see cref="QueueCounters"/>); 3. when somebody waits, nothing is ready;
+/// Invariants: 1. a message is in one tree; 2. the counters add up (<see cref="QueueCounters"/>); 3. when somebody waits, nothing is ready, or the queue is paused;
 /// 4. what is in flight is numbered by its newest delivery, and only that receipt settles it; 5. no delay, delivery or wait outlives its time, beyond
 /// <see cref="QueueTable.MaxDuePerEntry"/>; 6. what is counted, by state, priority, consumer and bytes, is what is there.
 /// </remarks>
@@ -65,6 +65,9 @@ public sealed partial class MessageQueue
     public HlcTimestamp CreatedAt { get; }
 
     public QueueSettings Settings { get; internal set; }
+
+    /// <summary>A paused queue accepts and settles messages, but delivers none.</summary>
+    public bool IsPaused { get; internal set; }
 
     public QueueCounters Counters => _counters;
 
@@ -197,7 +200,7 @@ public sealed partial class MessageQueue
 
     private static CowTree<long, QueueMessage> NewById() => new(Comparer<long>.Default, SizeOf);
 
-    private static long SizeOf(QueueMessage message) => StateSize.Item + message.Size;
+    private static long SizeOf(QueueMessage message) => StateSize.Item + message.Size + (2L * (message.Error?.Length ?? 0));
 
     /// <summary>Numbers messages, deliveries and places, over all queues, so that none ever comes again.</summary>
     internal sealed class Sequence

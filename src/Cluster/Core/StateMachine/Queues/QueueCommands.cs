@@ -74,7 +74,15 @@ public sealed record QueueConfigure(string Name, QueueSettings Settings) : Queue
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Changes()
         .Require(Settings.MaxDeliveries > 0, "maxDeliveries").Range(Settings.VisibilityMs, 1, Footprint.DayMs, "visibilityMs")
         .Require(!(Settings.MaxLength < 1), "maxLength").Require(!(Settings.MaxBytes < 1), "maxBytes")
-        .Range(Settings.DedupWindowMs, 0, 7 * Footprint.DayMs, "dedupWindowMs");
+        .Range(Settings.DedupWindowMs, 0, 7 * Footprint.DayMs, "dedupWindowMs")
+        .Range(Settings.Retries.DelayMs, 0, MaxDelayMs, "retryDelayMs")
+        .Range(Settings.Retries.MaxDelayMs, 0, MaxDelayMs, "maxRetryDelayMs");
+}
+
+/// <summary>Pauses or resumes the deliveries of a queue.</summary>
+public sealed record QueuePause(string Name, bool IsPaused) : QueueCommand(Name)
+{
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Changes();
 }
 
 /// <summary>Deletes a queue with everything in it.</summary>
@@ -170,6 +178,24 @@ public sealed record QueueNack(string Name, IReadOnlyList<Receipt> Receipts, lon
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Receipts, context);
 
     internal override void Declare(Footprint footprint) => Settles(footprint, Receipts).Range(DelayMs, 0, MaxDelayMs, "delayMs");
+}
+
+/// <summary>Reports failed deliveries. The messages keep the error.</summary>
+/// <param name="DelayMs">As in <see cref="QueueNack"/>; null for the queue's retry delay.</param>
+/// <param name="IsPermanent">Whether the messages become dead letters regardless of their deliveries.</param>
+public sealed record QueueFail(string Name, IReadOnlyList<Receipt> Receipts, string Error, long? DelayMs, bool IsPermanent)
+    : QueueCommand(Name)
+{
+    /// <summary>In Unicode characters.</summary>
+    public const int MaxErrorLength = 1000;
+
+    internal override IEnumerable<Claim> Claims => ClaimsOf(Receipts).Prepend(new Claim("queue", Name));
+
+    private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) =>
+        queue.Refuse(Receipts, context);
+
+    internal override void Declare(Footprint footprint) => Settles(footprint, Receipts)
+        .Text(Error, 4 * MaxErrorLength, "error").Range(DelayMs, 0, MaxDelayMs, "delayMs");
 }
 
 /// <summary>Takes back a delivery that its consumer was never told of: the messages go to their old places, and it does not count.</summary>

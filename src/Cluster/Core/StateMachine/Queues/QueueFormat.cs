@@ -31,7 +31,32 @@ internal static class QueueFormat
         AddBounded<QueuePurge>(commands, 72, ReadPurge, WritePurge);
         AddBounded<QueueRedrive>(commands, 73, ReadRedrive, WriteRedrive);
         AddBounded<QueueRequeue>(commands, 74, ReadRequeue, WriteRequeue);
+        commands
+            .Add(
+                75,
+                (ref reader) => new QueueConfigure(
+                    reader.String(), ReadSettings(ref reader) with { Retries = ReadRetries(ref reader) }),
+                (writer, configure) =>
+                    writer.String(configure.Name).Item(configure.Settings, Write).Item(configure.Settings.Retries, Write),
+                when: configure => configure.Settings.Retries != QueueRetries.Default,
+                since: 12)
+            .Add(
+                76,
+                (ref reader) => new QueuePause(reader.String(), reader.Bool()),
+                (writer, pause) => writer.String(pause.Name).Bool(pause.IsPaused),
+                since: 12)
+            .Add(
+                77,
+                (ref reader) => new QueueFail(
+                    reader.String(), reader.List(ReadReceipt), reader.String(), reader.OptionalInt64(), reader.Bool()),
+                (writer, fail) => writer.String(fail.Name).List(fail.Receipts, Write).String(fail.Error)
+                    .OptionalInt64(fail.DelayMs).Bool(fail.IsPermanent),
+                since: 12);
         results
+            .Add(
+                72,
+                (ref reader) => new QueueResult.PauseSet(reader.Bool(), reader.Bool()),
+                (writer, set) => writer.Bool(set.IsPaused).Bool(set.Changed))
             .Add(60, (ref _) => new QueueResult.NotFound())
             .Add(61, (ref reader) => new QueueResult.Configured(reader.Bool()), (writer, configured) => writer.Bool(configured.Created))
             .Add(62, (ref reader) => new QueueResult.Deleted(reader.VarInt()), (writer, deleted) => writer.VarInt(deleted.Messages))
@@ -69,6 +94,15 @@ internal static class QueueFormat
 
     public static QueueSettings ReadSettings(ref ByteReader reader) => new(
         (int)reader.VarInt(), reader.VarInt(), reader.OptionalInt64(), reader.OptionalInt64(), reader.OneOf<QueueOverflow>(), reader.VarInt());
+
+    public static void Write(ByteWriter writer, QueueRetries retries) =>
+        writer.VarInt(retries.DelayMs).VarInt(retries.MaxDelayMs);
+
+    public static QueueRetries ReadRetries(ref ByteReader reader) => new(reader.VarInt(), reader.VarInt());
+
+    /// <summary>Default delays add no bytes, so that a queue of an earlier format keeps its digests.</summary>
+    public static ByteWriter WriteIfSet(ByteWriter writer, QueueRetries retries) =>
+        retries == QueueRetries.Default ? writer : writer.Item(retries, Write);
 
     public static void Write(ByteWriter writer, QueueMessage message) => writer
         .VarInt(message.Id)

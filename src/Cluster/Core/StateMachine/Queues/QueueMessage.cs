@@ -44,6 +44,9 @@ public sealed record QueueMessage(
 {
     public const byte MaxPriority = 9;
 
+    /// <summary>Why its last delivery failed; null if none has, or if the consumer gave no reason.</summary>
+    public string? Error { get; init; }
+
     /// <summary>Bytes of body and headers: what the queue's limit counts.</summary>
     public long Size
     {

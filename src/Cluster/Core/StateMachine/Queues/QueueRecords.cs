@@ -16,8 +16,18 @@ internal static class QueueRecords
         .SelectMany(queue => Items(queue).Prepend(new SnapshotRecord(QueueTag, writer => Write(writer, queue))))
         .Prepend(new SnapshotRecord(QueueSequenceTag, writer => writer.VarInt(sequence)));
 
-    public static MessageQueue ReadQueue(ref ByteReader reader, MessageQueue.Sequence sequence) =>
-        new(reader.String(), reader.Time(), QueueFormat.ReadSettings(ref reader), ReadCounters(ref reader), sequence);
+    public static MessageQueue ReadQueue(ref ByteReader reader, MessageQueue.Sequence sequence)
+    {
+        var queue = new MessageQueue(
+            reader.String(), reader.Time(), QueueFormat.ReadSettings(ref reader), ReadCounters(ref reader), sequence);
+        if (reader.Remaining > 0)
+        {
+            queue.Settings = queue.Settings with { Retries = QueueFormat.ReadRetries(ref reader) };
+            queue.IsPaused = reader.Bool();
+        }
+
+        return queue;
+    }
 
     public static void ReadItem(ref ByteReader reader, MessageQueue queue)
     {
@@ -36,7 +46,7 @@ internal static class QueueRecords
                 queue.Restore(new QueueConsumer(reader.String(), reader.VarInt(), reader.VarInt(), reader.VarInt(), reader.Lease()));
                 break;
             default:
-                queue.Restore(reader.OneOf<MessageState>(), QueueFormat.ReadMessage(ref reader));
+                queue.Restore(reader.OneOf<MessageState>(), ReadMessage(ref reader));
                 break;
         }
     }
@@ -50,9 +60,34 @@ internal static class QueueRecords
         .Concat(SnapshotRecord.Of(QueueItemTag, queue.Consumers, Write));
 
     private static IEnumerable<SnapshotRecord> Messages<TKey>(MessageState state, CowTree<TKey, QueueMessage>.Frozen messages) =>
-        SnapshotRecord.Of(QueueItemTag, messages, (writer, message) => QueueFormat.Write(writer.Byte((byte)state), message));
+        SnapshotRecord.Of(QueueItemTag, messages, (writer, message) => Write(writer.Byte((byte)state), message));
 
-    private static void Write(ByteWriter writer, FrozenQueue queue) => writer
+    private static QueueMessage ReadMessage(ref ByteReader reader)
+    {
+        var message = QueueFormat.ReadMessage(ref reader);
+        return reader.Remaining > 0 ? message with { Error = reader.String() } : message;
+    }
+
+    private static void Write(ByteWriter writer, QueueMessage message)
+    {
+        QueueFormat.Write(writer, message);
+        if (message.Error is not null)
+        {
+            writer.String(message.Error);
+        }
+    }
+
+    /// <summary>What log format 12 has added ends the record, and only if it is in use.</summary>
+    private static void Write(ByteWriter writer, FrozenQueue queue)
+    {
+        WriteBasics(writer, queue);
+        if (queue.IsPaused || queue.Settings.Retries != QueueRetries.Default)
+        {
+            writer.Item(queue.Settings.Retries, QueueFormat.Write).Bool(queue.IsPaused);
+        }
+    }
+
+    private static void WriteBasics(ByteWriter writer, FrozenQueue queue) => writer
         .String(queue.Name)
         .Time(queue.CreatedAt)
         .Item(queue.Settings, QueueFormat.Write)

@@ -7,6 +7,9 @@ public abstract record QueueResult : CommandResult
 
     public sealed record Configured(bool Created) : QueueResult;
 
+    /// <param name="Changed">False if the queue already was in that state.</param>
+    public sealed record PauseSet(bool IsPaused, bool Changed) : QueueResult;
+
     /// <param name="Messages">Messages that were in the queue.</param>
     public sealed record Deleted(long Messages) : QueueResult;
 

@@ -21,6 +21,24 @@ public sealed record QueueSettings(
 {
     public static readonly QueueSettings Default = new(
         MaxDeliveries: 5, VisibilityMs: 30_000, MaxLength: null, MaxBytes: null, QueueOverflow.Reject, DedupWindowMs: 300_000);
+
+    public QueueRetries Retries { get; init; } = QueueRetries.Default;
+}
+
+/// <summary>How long a message waits after a failed delivery. The delay doubles with each delivery.</summary>
+public readonly record struct QueueRetries(long DelayMs, long MaxDelayMs)
+{
+    /// <summary>More would overflow, and 2^32 times a millisecond already exceeds every maximum.</summary>
+    private const int MaxDoublings = 32;
+
+    public static QueueRetries Default => new(DelayMs: 1000, MaxDelayMs: 64_000);
+
+    /// <summary>A maximum below the first delay makes the delay constant.</summary>
+    public long DelayAfter(int deliveries)
+    {
+        var doubled = (Int128)DelayMs << Math.Clamp(deliveries - 1, 0, MaxDoublings);
+        return (long)Int128.Min(doubled, Math.Max(DelayMs, MaxDelayMs));
+    }
 }
 
 /// <summary>What happened in a queue since it was created.</summary>

@@ -134,7 +134,8 @@ public sealed class QueueTable : StateTable
 
     internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => item.Kind switch
     {
-        ItemKind.Whole => writer.Optional(Get(item.Name), (to, queue) => to.Time(queue.CreatedAt).Item(queue.Settings, QueueFormat.Write)),
+        ItemKind.Whole => writer.Optional(Get(item.Name), (to, queue) =>
+            QueueFormat.WriteIfSet(to.Time(queue.CreatedAt).Item(queue.Settings, QueueFormat.Write), queue.Settings.Retries)),
         ItemKind.Contents => writer.OptionalInt64(Get(item.Name)?.Counters.Enqueued),
         ItemKind.Delivery => writer.OptionalInt64(Get(item.Name)?.Find(MessageState.InFlight, item.Number)?.Receipt.Delivery),
         _ => null,
@@ -178,6 +179,8 @@ public sealed class QueueTable : StateTable
             QueueCancelWait cancel => queue.Apply(cancel, context),
             QueueAck ack => queue.Apply(ack, context),
             QueueNack nack => queue.Apply(nack, context),
+            QueueFail fail => queue.Apply(fail, context),
+            QueuePause pause => queue.Apply(pause, context),
             QueueGiveBack back => queue.Apply(back, context),
             QueueExtend extend => queue.Apply(extend, context),
             QueuePurge purge => queue.Apply(purge),

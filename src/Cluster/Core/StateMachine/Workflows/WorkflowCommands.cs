@@ -58,6 +58,9 @@ public sealed record RunStart(string Workflow, string? Id, ReadOnlyMemory<byte> 
     /// <summary>The version of the definition; null for the current one.</summary>
     public long? Version { get; init; }
 
+    /// <inheritdoc cref="WorkflowRun.TraceParent"/>
+    public string? TraceParent { get; init; }
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => StateSize.Of(Workflow + Id) + (state.Workflows.Get(Workflow, Version)?.GrowthOfRun(Input.Length) ?? 0);
@@ -66,7 +69,7 @@ public sealed record RunStart(string Workflow, string? Id, ReadOnlyMemory<byte> 
     {
         var (table, consortium) = (footprint.State.Workflows, footprint.State.Consortium);
         footprint.Writes(table, Workflow).Changes(ItemKind.Part, IdAt(footprint.Index))
-            .Name(Id, "id").OptionalJson(Input, "input").Range(Proposals.Count, 0, Workflows.Workflow.MaxSteps, "proposals");
+            .Name(Id, "id").Name(TraceParent, "traceParent").OptionalJson(Input, "input").Range(Proposals.Count, 0, Workflows.Workflow.MaxSteps, "proposals");
 
         // A definition can be older than a task queue's policy. It lends the queue to the starter only while its own member may write there.
         if (consortium.Policies.Count > 0 && table.Get(Workflow, Version) is { Member: { } definer } workflow)

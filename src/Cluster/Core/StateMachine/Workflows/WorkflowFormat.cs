@@ -52,9 +52,13 @@ internal static class WorkflowFormat
                 since: VersionsSince)
             .Add(
                 148,
-                (ref reader) => ReadStart(ref reader) with { Version = reader.VarInt() },
-                (writer, start) => Write(writer, start).VarInt(start.Version!.Value),
-                when: start => start.Version is not null,
+                (ref reader) => ReadStart(ref reader) with
+                {
+                    Version = reader.OptionalInt64(),
+                    TraceParent = reader.OptionalString(),
+                },
+                (writer, start) => Write(writer, start).OptionalInt64(start.Version).OptionalString(start.TraceParent),
+                when: start => start.Version is not null || start.TraceParent is not null,
                 since: VersionsSince)
             .Add(
                 196,

@@ -10,10 +10,11 @@ internal static class WorkflowRecords
     public const byte RunTag = 109;
     public const byte WaitTag = 110;
     public const byte ReplacedTag = 111;
+    public const byte TracedRunTag = 112;
 
     public static IEnumerable<SnapshotRecord> Of(long lastNumber, CowTree<string, Workflow>.Frozen workflows, CowTree<string, WorkflowRun>.Frozen runs, CowTree<QueuePlace, TaskWait>.Frozen waits) =>
         SnapshotRecord.OfCounter(NumberTag, lastNumber).Concat(SnapshotRecord.Of(WorkflowTag, workflows, WriteDefinition))
-            .Concat(SnapshotRecord.Of(RunTag, runs, Write)).Concat(SnapshotRecord.Of(WaitTag, waits, Write));
+            .Concat(runs.All().Select(run => RecordOf(run.Value))).Concat(SnapshotRecord.Of(WaitTag, waits, Write));
 
     public static IEnumerable<SnapshotRecord> OfReplaced(CowTree<QueuePlace, Workflow>.Frozen workflows) =>
         SnapshotRecord.Of(ReplacedTag, workflows, WriteDefinition);
@@ -53,6 +54,22 @@ internal static class WorkflowRecords
         {
             writer.List(wait.Steps, ApprovalFormat.WriteName);
         }
+    }
+
+    public static WorkflowRun ReadTracedRun(ref ByteReader reader)
+    {
+        var trace = reader.String();
+        return ReadRun(ref reader) with { TraceParent = trace };
+    }
+
+    private static SnapshotRecord RecordOf(WorkflowRun run)
+    {
+        if (run.TraceParent is { } trace)
+        {
+            return new(TracedRunTag, writer => Write(writer.String(trace), run));
+        }
+
+        return new(RunTag, writer => Write(writer, run));
     }
 
     private static void WriteDefinition(ByteWriter writer, Workflow workflow) => writer.Item(workflow, Write).Item(workflow.Member, ApprovalFormat.WriteMember);

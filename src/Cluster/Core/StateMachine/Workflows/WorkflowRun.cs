@@ -94,6 +94,9 @@ public sealed record WorkflowRun(
     /// <summary>Begins with the workflow's name, and orders runs by it.</summary>
     public string Key { get; } = KeyOf(Workflow.Name, Id);
 
+    /// <summary>The W3C trace context in which the run was started. Its tasks continue that trace.</summary>
+    public string? TraceParent { get; init; }
+
     public bool HasEnded => Status is not (RunStatus.Running or RunStatus.Compensating);
 
     /// <summary>What was undone is not done again: that takes a new run, with new idempotency keys.</summary>
@@ -101,7 +104,7 @@ public sealed record WorkflowRun(
 
     internal LeaseTime? NextDue => Steps.Select(step => step.Due).Append(Due).Min();
 
-    internal long Size => StateSize.Of(Key) + Workflow.Size + Input.Length + Steps.Sum(step => step.Size);
+    internal long Size => StateSize.Of(Key) + Workflow.Size + Input.Length + (TraceParent?.Length ?? 0) + Steps.Sum(step => step.Size);
 
     public static string KeyOf(string workflow, string id) => $"{workflow}\0{id}";
 

@@ -152,6 +152,10 @@ public sealed partial class WorkflowTable
         {
             var ofAll = First(_waitsByStep, LineOf(queue, ""));
             Serve(ofAll?.Ticket < declared.Ticket ? ofAll : declared, context);
+            if (First(_readyByStep, line).Run is null)
+            {
+                return;
+            }
         }
 
         if (First(_waitsByStep, LineOf(queue, "")) is { } wait)

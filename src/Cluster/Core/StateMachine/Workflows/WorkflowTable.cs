@@ -69,6 +69,10 @@ public sealed partial class WorkflowTable : StateTable
                 var replaced = WorkflowRecords.ReadDefinition(ref reader);
                 _replaced.Set(new(replaced.Name, replaced.Version), replaced);
                 return true;
+            case WorkflowRecords.TracedRunTag:
+                Replace(null, WorkflowRecords.ReadTracedRun(ref reader));
+                _filledQueues.Clear();
+                return true;
             case WorkflowRecords.RunTag:
                 Replace(null, WorkflowRecords.ReadRun(ref reader));
                 _filledQueues.Clear();
@@ -110,7 +114,10 @@ public sealed partial class WorkflowTable : StateTable
         var run = new WorkflowRun(
             workflow, id, NextNumber(context.Index), start.Input, context.Time,
             [.. workflow.Steps.Select(step => new StepState([], Proposal: ProposalOf(step)))],
-            Due: workflow.TimeoutMs is { } limit ? context.Lease.AddMs(limit) : null);
+            Due: workflow.TimeoutMs is { } limit ? context.Lease.AddMs(limit) : null)
+        {
+            TraceParent = start.TraceParent,
+        };
         return Accept(Change(run, context), context);
 
         long? ProposalOf(WorkflowStep step) => start.Proposals.FirstOrDefault(each => each.Step == step.Name)?.Id;

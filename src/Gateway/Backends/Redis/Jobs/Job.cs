@@ -20,7 +20,6 @@ internal sealed record Job(JobEntry Entry, string Id)
     public const string UnknownFormat =
         "The job does not have a format that the gateway knows. It can only be deleted.";
 
-    private const int MaxHeadline = 300;
     private const string OptionsDetail = "options";
 
     private readonly byte[] _arguments = [];
@@ -125,13 +124,13 @@ internal sealed record Job(JobEntry Entry, string Id)
     /// <summary>The beginning of the error, which defines its group.</summary>
     public string Headline => HeadlineOf(Error);
 
-    public string? ErrorGroup => HasFailed ? GroupOf(Headline) : null;
+    public string? ErrorGroup => HasFailed ? ErrorPattern.GroupOf(Headline) : null;
 
     /// <summary>The headline without its numbers, ids and addresses.</summary>
-    public string Pattern => JobData.Cut(ErrorPattern.Of(Error), MaxHeadline)!;
+    public string Pattern => ErrorPattern.TitleOf(ErrorPattern.Of(Error));
 
     /// <summary>A headline has no line break, so the id of a pattern never equals the id of a headline.</summary>
-    public string? PatternGroup => HasFailed ? GroupOf($"pattern\n{Pattern}") : null;
+    public string? PatternGroup => HasFailed ? ErrorPattern.GroupOf($"pattern\n{Pattern}") : null;
 
     private bool HasFailed => Error is not null || State is JobStates.Failed or JobStates.Retrying;
 
@@ -146,9 +145,7 @@ internal sealed record Job(JobEntry Entry, string Id)
         return Failing with { State = State, Error = Error is null ? Failing.Error : Headline };
     }
 
-    public static string HeadlineOf(string? error) => JobData.Cut(ErrorPattern.HeadlineOf(error), MaxHeadline)!;
-
-    public static string GroupOf(string headline) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(headline)), 0, 8);
+    public static string HeadlineOf(string? error) => ErrorPattern.TitleOf(ErrorPattern.HeadlineOf(error));
 
     /// <summary>An entry that should contain a job, and has another format.</summary>
     public static Job Unknown(JobEntry entry) => new(entry, $"{UnknownPrefix}{entry.Fingerprint:x16}") { Arguments = entry.Member, IsUnknown = true };

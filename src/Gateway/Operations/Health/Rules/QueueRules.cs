@@ -17,7 +17,12 @@ internal sealed record QueueFacts(
     /// <summary>Whether a consumer holds or awaits a message.</summary>
     public bool IsTaken { get; init; }
 
-    /// <summary>When it last had no ready message. One that was delayed or retried has not waited for longer.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <inheritdoc cref="MessageQueue.LongestExtended"/>
+    public ExtendedDelivery? Extended { get; init; }
+
+    /// <summary>When it was last empty or paused. A message that was delayed or retried has not waited for longer.</summary>
     public DateTimeOffset? EmptyAt { get; init; }
 
     public RowTrend? Trend { get; init; }
@@ -85,7 +90,7 @@ internal sealed class QueueRules : IRuleArea
     [Finds(ProblemKinds.QueueBehind)]
     public static IEnumerable<Finding> Behind(Facts facts) =>
         from queue in facts.Judged
-        where queue.Ready > 0 && !IsUnattended(queue, facts.Now)
+        where queue is { Ready: > 0, IsPaused: false } && !IsUnattended(queue, facts.Now)
         select new Finding(Named(queue.Name), ReadyOf(queue), queue.Ready, Since: queue.OldestAt)
         {
             Grace = queue.MayDrain ? Finding.MaxGrace : default,
@@ -94,8 +99,22 @@ internal sealed class QueueRules : IRuleArea
     [Finds(ProblemKinds.QueueGrowing)]
     public static IEnumerable<Finding> Growing(Facts facts) =>
         from queue in facts.Judged
-        where queue.Trend?.GrowthPerSecond is null or > 0 && !IsUnattended(queue, facts.Now)
+        where queue.Trend?.GrowthPerSecond is null or > 0 && !queue.IsPaused && !IsUnattended(queue, facts.Now)
         select Finding.OfGrowth(Named(queue.Name), ReadyOf(queue), queue.Ready, queue.Trend, facts.Now);
+
+    [Finds(ProblemKinds.QueuePaused)]
+    public static IEnumerable<Finding> Paused(Facts facts) =>
+        from queue in facts.Judged
+        where queue is { Ready: > 0, IsPaused: true }
+        select new Finding(Named(queue.Name), ReadyOf(queue), queue.Ready);
+
+    [Finds(ProblemKinds.MessageStuck)]
+    public static IEnumerable<Finding> Stuck(Facts facts) =>
+        from queue in facts.Judged
+        where queue.Extended is not null
+        let delivery = queue.Extended
+        let evidence = new QueueEvidence { Message = delivery.Message, DeliveredAt = Times.Of(delivery.Since) }
+        select new Finding(Named(queue.Name), new() { Queue = evidence }, Math.Floor(delivery.Timeouts));
 
     [Finds(ProblemKinds.DeadLetters)]
     public static IEnumerable<Finding> DeadLetters(Facts facts) =>
@@ -109,18 +128,19 @@ internal sealed class QueueRules : IRuleArea
     private static ProblemEvidence ReadyOf(QueueFacts queue) => new() { Queue = new() { Ready = queue.Ready } };
 
     private static bool IsUnattended(QueueFacts queue, DateTimeOffset now) =>
-        queue.Ready > 0 && !queue.IsTaken && !ConsumerPresence.IsPresent(queue.LastTakenAt, now);
+        queue is { Ready: > 0, IsTaken: false, IsPaused: false } && !ConsumerPresence.IsPresent(queue.LastTakenAt, now);
 
     private QueueFacts? Of(MessageQueue queue, ClusterState state)
     {
-        if (queue.Length == 0 && queue.Dead == 0)
+        var extended = queue.LongestExtended;
+        if (queue.Length == 0 && queue.Dead == 0 && extended is null)
         {
             return null;
         }
 
         var last = queue.Consumers().Select(consumer => (LeaseTime?)queue.LastActiveAt(consumer)).Max();
         var before = _queues.Last.Find(queue.Name);
-        var emptyAt = before?.Ready == 0 ? _readAt : before?.EmptyAt;
+        var emptyAt = before is { Ready: 0 } or { IsPaused: true } ? _readAt : before?.EmptyAt;
         var oldestAt = Times.Of(queue.OldestEnqueuedAt);
         var track = _trends.TrackOf(queue.Name, null);
         var deadTimes = _deadLetters.Of(queue);
@@ -137,6 +157,8 @@ internal sealed class QueueRules : IRuleArea
             queue.Name, queue.Ready, queue.Dead, emptyAt > oldestAt ? emptyAt : oldestAt, Times.Of(last, state.Calendar), fill)
         {
             IsTaken = queue.InFlight > 0 || queue.Waiting > 0,
+            IsPaused = queue.IsPaused,
+            Extended = extended,
             EmptyAt = emptyAt,
             Trend = track.Trend,
             MayDrain = track.MayDrain,
@@ -144,7 +166,7 @@ internal sealed class QueueRules : IRuleArea
         };
     }
 
-    /// <param name="All">The queues with messages that are ready, delayed or dead.</param>
+    /// <param name="All">The queues with messages that are ready, delayed, extended or dead.</param>
     public sealed record Facts(SortedByName<QueueFacts> All) : ObjectFacts<QueueFacts>(All)
     {
         public Facts(params IEnumerable<QueueFacts> queues)
@@ -170,6 +192,11 @@ internal sealed class QueueRules : IRuleArea
 
         public override AlertEnding? EndingOf(HealthProblem problem)
         {
+            if (problem.Kind == ProblemKinds.MessageStuck)
+            {
+                return new(AlertEndings.Cleared, "No message had then been in flight for that long.");
+            }
+
             var queue = Find(problem.Subject);
             if (queue is null)
             {

@@ -90,6 +90,7 @@ internal sealed class Owner(string account, string? provider, Action<string, str
         SessionClose close => [Session(close.Session)],
         QueueAck ack => Messages(ack.Name, ack.Receipts),
         QueueNack nack => Messages(nack.Name, nack.Receipts),
+        QueueFail fail => Messages(fail.Name, fail.Receipts),
         QueueGiveBack back => Messages(back.Name, back.Receipts),
         QueueExtend extend => Messages(extend.Name, extend.Receipts),
         TaskReport report => [TaskOf(report)],

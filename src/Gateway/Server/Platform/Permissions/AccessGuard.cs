@@ -234,7 +234,11 @@ internal sealed class AccessGuard(
         }
 
         // A list of the cluster's objects and external ones does not need access to external systems, so the error names the cluster's area.
-        return AccessProblems.Forbidden(need is { Area: AccessAreas.Systems, Alternatives: [var own, ..] } ? own : need.Area!, level, name);
+        var lacking = need is { Area: AccessAreas.Systems, Alternatives: [var own, ..] } ? own : need.Area!;
+
+        // A grant on the prefix that the request names would be enough.
+        var prefix = endpoint.HasPrefix() && asked.Length is > 0 and <= Names.MaxBytes ? asked : null;
+        return AccessProblems.Forbidden(lacking, level, name ?? prefix);
     }
 
     /// <summary>A route below an attached system needs the whole system, unless it declares its objects.</summary>

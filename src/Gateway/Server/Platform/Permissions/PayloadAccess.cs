@@ -36,6 +36,10 @@ internal sealed class PayloadAccess(HttpContext context, IServiceProvider region
 
     public bool IsHidden => Policy is not null && !Reads(name) && !(IsOfReadableObjects && ReadsAllReadableObjects());
 
+    /// <summary>For the payloads of one of the cluster's own objects, which always need the grant.</summary>
+    public static PayloadAccess OfOwn(HttpContext context, string name) =>
+        new(context, context.RequestServices, SystemView.Own, name) { Policy = PayloadPolicies.Granted };
+
     /// <summary>For payloads that the gateway has stored. <see cref="IPayloadPolicies.LastPolicyOf"/> applies to them.</summary>
     public static PayloadAccess OfStored(
         HttpContext context, IServiceProvider region, string system, string? name, string? recorded) =>

@@ -5,7 +5,8 @@ using Quorate.Core.StateMachine.Queues;
 namespace Quorate.Server.Primitives.Queues;
 
 /// <summary>Answers a <see cref="DequeueResponse"/>, with bodies copied as the bytes that are stored.</summary>
-internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, LeaseCalendar calendar) : IResult, IEndpointMetadataProvider
+internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, long? visibilityMs, LeaseCalendar calendar)
+    : IResult, IEndpointMetadataProvider
 {
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) => builder.Metadata.Add(Answer.Produces<DequeueResponse>());
 
@@ -16,6 +17,11 @@ internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, Leas
         {
             writer.WriteStartObject();
             WriteAll(writer, "messages"u8, messages, calendar);
+            if (messages.Count > 0 && visibilityMs is { } visibility)
+            {
+                writer.WriteNumber("visibilityMs"u8, visibility);
+            }
+
             writer.WriteEndObject();
         }
 

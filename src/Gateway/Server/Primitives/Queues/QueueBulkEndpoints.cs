@@ -28,10 +28,36 @@ internal static class QueueBulkEndpoints
 
     /// <summary>
     /// Redrives dead letters: makes them ready again and resets their delivery counts. Applies to all dead letters, a
-    /// maximum number, or the given ids.
+    /// maximum number, the given ids, or a group of errors.
     /// </summary>
-    private static Execute<MoveResponse> RedriveQueue(SegmentName name, RedriveRequest? request, DryRunQuery dryRun) =>
-        Move(QueueRequests.ToCommand(name.Value, request ?? new RedriveRequest()), request?.AsOf, dryRun);
+    private static async Task<Execute<MoveResponse>> RedriveQueue(
+        SegmentName name, RedriveRequest? request, DryRunQuery dryRun, ClusterClient cluster, HttpContext context)
+    {
+        request ??= new RedriveRequest();
+        var redrive = QueueRequests.ToCommand(name.Value, request);
+        if (request.ErrorGroup is null)
+        {
+            return Move(redrive, request.AsOf, dryRun);
+        }
+
+        if (request.Ids is not null)
+        {
+            throw new InvalidArgumentException("ids", $"'ids' cannot be combined with '{DeadLetterGroups.Field}'.");
+        }
+
+        var group = new ErrorAccess(context, name.Value).RequireGroup(request.ErrorGroup);
+        var asOf = MessageBounds.Parse(request.AsOf);
+        var dead = await cluster.ReadAsync(state => DeadLetterGroups.Read(state, name.Value), context.RequestAborted);
+
+        // The members of a Byzantine cluster reject a longer list of ids.
+        var limit = cluster.Peek(state => state.LocalMember) is null ? MessageQueue.MaxMoved : QueueRequests.MaxItems;
+        var chosen = dead?.Within(group).Where(message => asOf?.Includes(message) != false).Take(limit).ToList() ?? [];
+
+        // The bound leaves out a message that has meanwhile failed again, possibly with another error.
+        // No message has the id 0, and a list must not be empty.
+        long[] ids = [.. chosen.Select(message => message.Id).DefaultIfEmpty(0)];
+        return Move(redrive with { Ids = ids }, MessageBounds.TextOf(MessageBound.Of(chosen)), dryRun);
+    }
 
     /// <summary>
     /// Makes delayed or in-flight messages ready immediately. The receipts of requeued in-flight messages become

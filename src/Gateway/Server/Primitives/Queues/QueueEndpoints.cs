@@ -30,6 +30,8 @@ internal static class QueueEndpoints
         named.MapCommand(HttpMethods.Delete, "", DeleteQueue, QueueProblems.QueueNotFound, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
         named.MapQuery("/history", GetQueueHistory, QueueProblems.QueueNotFound);
+        named.MapCommand(HttpMethods.Post, "/pause", PauseQueue, QueueProblems.QueueNotFound);
+        named.MapCommand(HttpMethods.Post, "/resume", ResumeQueue, QueueProblems.QueueNotFound);
         QueueBulkEndpoints.Map(named, Revision);
         QueueMessageEndpoints.Map(named);
     }
@@ -48,12 +50,23 @@ internal static class QueueEndpoints
 
     /// <summary>Creates a queue or changes its settings. An omitted setting stays, and null resets one.</summary>
     private static Execute<PutQueueResponse> PutQueue(
-        SegmentName name, PutQueueRequest? request, Precondition precondition, ClusterClient cluster)
+        SegmentName name, PutQueueRequest? request, Precondition precondition, DryRunQuery dryRun, ClusterClient cluster)
     {
         var settings = QueueRequests.ToSettings(new QueueConfiguration(
             request?.MaxDeliveries, request?.VisibilityMs, request?.MaxLength, request?.MaxBytes, request?.Overflow,
-            request?.DedupWindowMs));
-        return precondition.Write(new QueueConfigure(name.Value, settings), (QueueResult.Configured configured) =>
+            request?.DedupWindowMs)
+        {
+            RetryDelayMs = request?.RetryDelayMs,
+            MaxRetryDelayMs = request?.MaxRetryDelayMs,
+        });
+        var configure = new QueueConfigure(name.Value, settings);
+        if (dryRun.Value)
+        {
+            var isNew = cluster.Peek(state => state.Queues.Get(name.Value) is null);
+            return precondition.DryRun(configure, cluster, new PutQueueResponse(name.Value, isNew, QueueViews.Of(settings)));
+        }
+
+        return precondition.Write(configure, (QueueResult.Configured configured) =>
             new PutQueueResponse(name.Value, configured.Created, QueueViews.Of(settings))
             {
                 Revision = cluster.Peek(RevisionIn),
@@ -71,6 +84,15 @@ internal static class QueueEndpoints
             return DefinitionRevision.Of(queue);
         }
     }
+
+    /// <summary>Pauses a queue's deliveries. Producers can still enqueue, and consumers can settle what they hold.</summary>
+    private static Execute<PauseQueueResponse> PauseQueue(SegmentName name) => SetPause(name.Value, isPaused: true);
+
+    /// <summary>Resumes the deliveries of a paused queue.</summary>
+    private static Execute<PauseQueueResponse> ResumeQueue(SegmentName name) => SetPause(name.Value, isPaused: false);
+
+    private static Execute<PauseQueueResponse> SetPause(string name, bool isPaused) => Execute.Command(
+        new QueuePause(name, isPaused), (QueueResult.PauseSet set) => new PauseQueueResponse(name, set.IsPaused, set.Changed));
 
     /// <summary>
     /// Deletes a queue and all its messages. Waiting consumers are notified. A precondition refers to <c>revision</c>

@@ -30,7 +30,12 @@ internal static class QueueRequests
             InRange("maxLength", configuration.MaxLength, 1, 100_000_000),
             InRange("maxBytes", configuration.MaxBytes, 1, 1_099_511_627_776),
             ToOverflow(configuration.Overflow),
-            Durations.Require("dedupWindowMs", configuration.DedupWindowMs, 0, MaxDedupWindowMs) ?? standard.DedupWindowMs);
+            Durations.Require("dedupWindowMs", configuration.DedupWindowMs, 0, MaxDedupWindowMs) ?? standard.DedupWindowMs)
+        {
+            Retries = new(
+                Durations.Require("retryDelayMs", configuration.RetryDelayMs, 0, MaxDelayMs) ?? standard.Retries.DelayMs,
+                Durations.Require("maxRetryDelayMs", configuration.MaxRetryDelayMs, 0, MaxDelayMs) ?? standard.Retries.MaxDelayMs),
+        };
     }
 
     public static QueueDequeue ToCommand(string name, DequeueRequest request) =>
@@ -46,6 +51,17 @@ internal static class QueueRequests
 
     public static QueueCommand ToCommand(string name, NackRequest request) => request switch
     {
+        { Error: null, Retry: false } => throw new InvalidArgumentException("error", "'error' is required with 'retry': false."),
+        { Error: not null, Uncounted: true } =>
+            throw new InvalidArgumentException("error", "'error' cannot be combined with 'uncounted', which reports no failure."),
+        { Retry: false, DelayMs: > 0 } =>
+            throw new InvalidArgumentException("delayMs", "'delayMs' cannot be combined with 'retry': false."),
+        { Error: { } error } => new QueueFail(
+            name,
+            ToReceipts(request.Receipts),
+            string.Concat(error.EnumerateRunes().Take(QueueFail.MaxErrorLength)).Replace('\0', '\uFFFD'),
+            Durations.Require("delayMs", request.DelayMs, 0, MaxDelayMs),
+            IsPermanent: request.Retry == false),
         { Uncounted: not true } => new QueueNack(name, ToReceipts(request.Receipts), Durations.Require("delayMs", request.DelayMs, 0, MaxDelayMs) ?? 0),
         { DelayMs: null or 0 } => new QueueGiveBack(name, ToReceipts(request.Receipts)),
         _ => throw new InvalidArgumentException("delayMs", "'delayMs' cannot be combined with 'uncounted', which returns messages immediately."),

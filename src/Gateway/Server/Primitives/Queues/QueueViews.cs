@@ -34,6 +34,7 @@ internal static class QueueViews
             Consumers(queue, calendar),
             recent)
         {
+            IsPaused = queue.IsPaused,
             Revision = DefinitionRevision.Of(queue),
             ContentRevision = ContentRevision.Of(queue),
         };
@@ -47,7 +48,11 @@ internal static class QueueViews
         settings.MaxLength,
         settings.MaxBytes,
         settings.Overflow == QueueOverflow.DropOldest ? QueueOverflows.DropOldest : QueueOverflows.Reject,
-        settings.DedupWindowMs);
+        settings.DedupWindowMs)
+    {
+        RetryDelayMs = settings.Retries.DelayMs,
+        MaxRetryDelayMs = settings.Retries.MaxDelayMs,
+    };
 
     /// <param name="preview">Leaves a large body out.</param>
     public static QueueMessageView Of(QueueMessage message, MessageState state, bool preview, LeaseCalendar calendar)
@@ -66,7 +71,10 @@ internal static class QueueViews
             Times.Of(message.EnqueuedAt),
             Times.Of(message.Since),
             Times.Of(message.Due, calendar),
-            message.Consumer);
+            message.Consumer)
+        {
+            Error = message.Error,
+        };
     }
 
     public static string Of(MessageState state) => state switch
@@ -89,6 +97,7 @@ internal static class QueueViews
     public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
         QueueResult.Configured configured => new("queue_configured", new { configured.Created }),
+        QueueResult.PauseSet set => new(set.IsPaused ? "queue_paused" : "queue_resumed", new { set.Changed }),
         QueueResult.Deleted deleted => new("queue_deleted", new { deleted.Messages }),
         QueueResult.Enqueued enqueued => new("messages_enqueued", new { enqueued.Messages }),
         QueueResult.Delivered delivered => new(

@@ -36,7 +36,7 @@ internal static class TaskEndpoints
         },
         (WorkflowResult result, LeaseCalendar calendar) => result switch
         {
-            WorkflowResult.Taken task => new TakeTaskResponse(WorkflowViews.Of(name.Value, task, cluster.Peek(state => state.Workflows.GetRun(task.Workflow, task.Run)?.Workflow), calendar)),
+            WorkflowResult.Taken task => new TakeTaskResponse(WorkflowViews.Of(name.Value, task, cluster.Peek(state => state.Workflows.GetRun(task.Workflow, task.Run)), calendar)),
             WorkflowResult.NoTask => new TakeTaskResponse(null),
             _ => null,
         });

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Workflows;
@@ -150,7 +151,18 @@ internal static class WorkflowEndpoints
         }
 
         var start = new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited);
-        return RepeatedRunRequests.Start(start with { Version = request.Version });
+        if (request.TraceParent is not null && !ActivityContext.TryParse(request.TraceParent, null, out _))
+        {
+            throw new InvalidArgumentException("traceParent", "'traceParent' must be a W3C traceparent.");
+        }
+
+        // Log format 11 has neither member. It can start the current version, and a trace is not worth a refusal.
+        return RepeatedRunRequests.Start(cluster.Peek(state => state.Formats.Rules switch
+        {
+            { StoresRunTraces: true } => start with { Version = request.Version, TraceParent = request.TraceParent },
+            _ when request.Version == state.Workflows.Get(name.Value)?.Version => start,
+            _ => start with { Version = request.Version },
+        }));
     }
 
     /// <summary>Returns a workflow run's status and the history of each step. Optionally waits until the run changes or ends.</summary>

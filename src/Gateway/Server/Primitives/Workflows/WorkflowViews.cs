@@ -26,16 +26,20 @@ internal static class WorkflowViews
     };
 
     public static RunSummary SummaryOf(WorkflowRun run) => new(
-        run.Workflow.Name, run.Id, WordOf(run.Status), [.. ActiveSteps(run)], run.Steps.Count(step => step.Status == StepStatus.Completed), run.Steps.Length, Times.Of(run.StartedAt), Times.Of(run.ChangedAt), run.Error);
+        run.Workflow.Name, run.Id, WordOf(run.Status), [.. ActiveSteps(run)], run.Steps.Count(step => step.Status == StepStatus.Completed), run.Steps.Length, Times.Of(run.StartedAt), Times.Of(run.ChangedAt), run.Error)
+    {
+        Version = run.Workflow.Version,
+    };
 
     public static IEnumerable<string> ActiveSteps(WorkflowRun run) => run.Workflow.Steps.Where((_, place) => run.Steps[place].IsActive).Select(step => step.Name);
 
-    public static WorkflowTask Of(string queue, WorkflowResult.Taken task, Workflow? workflow, LeaseCalendar calendar) => new(
+    public static WorkflowTask Of(string queue, WorkflowResult.Taken task, WorkflowRun? run, LeaseCalendar calendar) => new(
         queue, task.Workflow, task.Run, task.Step, task.Compensates, task.Attempt, task.IdempotencyKey, task.Token, Times.Of(task.Until, calendar), Payloads.ViewOf(task.Input),
         task.Outputs.ToDictionary(each => each.Step, each => Payloads.ViewOf(each.Output) ?? Null),
-        workflow?.Steps.FirstOrDefault(step => step.Name == task.Step)?.TimeoutMs)
+        run?.Workflow.Steps.FirstOrDefault(step => step.Name == task.Step)?.TimeoutMs)
     {
-        Version = workflow?.Version,
+        Version = run?.Workflow.Version,
+        TraceParent = run?.TraceParent,
     };
 
     private static StepTransitionView Of(StepTransition each) => new(Times.Of(each.At), WordOf(each.Status), each.Compensates, each.Detail, each.Status == StepStatus.Running ? each.Number : null);

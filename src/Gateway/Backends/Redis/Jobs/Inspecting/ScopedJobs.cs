@@ -17,7 +17,7 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope,
     private readonly HashSet<string> _names = [.. queues.Select(queue => queue.Name)];
 
     /// <summary>Callers with the same identity can share a count.</summary>
-    public string Identity => scope.IsWholeSystem ? "" : Job.GroupOf(string.Join('\n', _names.Order(StringComparer.Ordinal)));
+    public string Identity => scope.IsWholeSystem ? "" : ErrorPattern.GroupOf(string.Join('\n', _names.Order(StringComparer.Ordinal)));
 
     /// <summary>Without a queue, the first request ends the list.</summary>
     private TimeSpan TimePerPage => queues.Count == 0 ? TimeSpan.Zero : queues[0].Store.TimePerPage;

@@ -57,7 +57,7 @@ internal sealed record FailingJobs(DateTimeOffset Since)
         var example = jobs.First().Job;
         var error = Job.HeadlineOf(example.Error);
         var firstAt = jobs.Min(job => job.FirstAt);
-        return new(Job.GroupOf(error), error, jobs.Count(), firstAt, jobs.Max(job => job.LastAt), example.Id)
+        return new(ErrorPattern.GroupOf(error), error, jobs.Count(), firstAt, jobs.Max(job => job.LastAt), example.Id)
         {
             Pattern = jobs.All(job => job.Job.Error == example.Error) ? null : Job.HeadlineOf(jobs.Key),
         };

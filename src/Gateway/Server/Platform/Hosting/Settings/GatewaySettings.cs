@@ -54,7 +54,7 @@ internal static class GatewaySettings
     public static readonly TextSetting DeploymentMode = new(
         Deployment.ModeKey, "Cluster",
         "`Cluster`, `SingleNode` or `P2P`. Setting `Cluster` explicitly "
-        + "[grows a single node's directory](../guides/dotnet.md#grow-from-one-node-to-a-cluster) into a cluster.");
+        + "[grows a single node's directory](../guides/embedding.md#grow-from-one-node-to-a-cluster) into a cluster.");
 
     public static readonly TextSetting Algorithm = new(
         Deployment.AlgorithmKey, "Raft", "`Raft`, `None` for a single node, `Log` for a log backend, or with `P2P`, `Byzantine` or `PoS` (proof of stake).");

@@ -1,15 +1,24 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+namespace Quorate.Common.Problems;
 
 /// <summary>
-/// Masks the parts of an error that differ between jobs with the same cause. All parts get the same mask, because a random id can
+/// Masks the parts of an error that differ between failures with the same cause. All parts get the same mask, because a random id can
 /// look like a number. Word boundaries are those of ASCII, so that a number is also found in a language without spaces.
 /// </summary>
 internal static partial class ErrorPattern
 {
     private const string Mask = "<*>";
     private const int MaxLength = 2000;
+    private const int MaxTitle = 300;
+
+    /// <summary>The beginning of a headline or a pattern, which defines a group.</summary>
+    public static string TitleOf(string text) => Cut(text, MaxTitle);
+
+    public static string GroupOf(string title) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(title)), 0, 8);
 
     public static string Of(string? error) => AdjacentMasks().Replace(Variable().Replace(HeadlineOf(error), Mask), Mask);
 
@@ -37,8 +46,18 @@ internal static partial class ErrorPattern
     /// </summary>
     public static string HeadlineOf(string? error)
     {
-        var lines = JobData.Cut(error?.TrimStart() ?? "", MaxLength)!.Split('\n', StringSplitOptions.TrimEntries);
+        var lines = Cut(error?.TrimStart() ?? "", MaxLength).Split('\n', StringSplitOptions.TrimEntries);
         return lines[0] is [.., '[' or '{' or '(' or ':'] ? string.Join(' ', lines.Where(line => line != "")) : lines[0];
+    }
+
+    private static string Cut(string text, int length)
+    {
+        if (text.Length <= length)
+        {
+            return text;
+        }
+
+        return text[..(char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)];
     }
 
     /// <summary>The ranges that <see cref="Of"/> masks.</summary>
