@@ -1,6 +1,6 @@
 namespace Quorate.EndToEnd;
 
-/// <summary>The sample application on its way from one process to three nodes, as docs/guides/dotnet.md has it.</summary>
+/// <summary>The sample application on its way from one process to three nodes, as docs/guides/embedding.md has it.</summary>
 public sealed class GrowthTests : IDisposable
 {
     private readonly TempDirectory _data = new();
@@ -10,7 +10,7 @@ public sealed class GrowthTests : IDisposable
     [Fact]
     public void Sample_hasAtMostFiftyLines()
     {
-        var sample = File.ReadAllText(Path.Combine(Paths.Repository, "samples/Orders/Program.cs"));
+        var sample = File.ReadAllText(Path.Combine(Paths.Repository, "samples/Modes/Program.cs"));
 
         Assert.InRange(sample.Count('\n'), 1, 50);
     }
@@ -67,5 +67,5 @@ public sealed class GrowthTests : IDisposable
     }
 
     private Task<string> RunAsync(string order, params string[] settings) =>
-        LocalServer.RunAsync("dotnet", [Paths.Built("samples/Orders", "Orders"), $"--order={order}", $"--Cluster:DataDirectory={_data.Path}", .. settings]);
+        LocalServer.RunAsync("dotnet", [Paths.Built("samples/Modes", "Modes"), $"--order={order}", $"--Cluster:DataDirectory={_data.Path}", .. settings]);
 }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Quorate.Client;
@@ -69,6 +71,52 @@ public sealed class UpgradeTests : IAsyncLifetime
                 await AgreeAsync(earlier);
             }
         }
+    }
+
+    [EarlierVersionFact]
+    public async Task ReleasedCandidate_andOneOfThisVersion_leadInTurn_withIncreasingTokens()
+    {
+        // It prints each of its tokens, and leads until its standard input ends.
+        var released = await Release.BuildProgramAsync("Candidate", """
+            using Quorate.Client;
+            await using var backend = ClusterSyncBackend.Connect(args[0]);
+            await using var elector = new LeaderElector(backend, "billing", new() { RetryInterval = TimeSpan.FromMilliseconds(50) });
+            elector.Start();
+            Console.WriteLine((await elector.WaitAsync()).Fence.Token);
+            Console.ReadLine();
+            """);
+        await using var gateway = await Gateway.StartAsync();
+        await FormatIsAsync(gateway, Release.Format + 1);
+        using var first = StartReleased();
+        var firstToken = await TokenOfAsync(first);
+
+        await using var backend = ClusterSyncBackend.Connect($"{gateway.Address}");
+        await using var elector = new LeaderElector(backend, "billing");
+        elector.Start();
+        var elected = elector.WaitAsync();
+        Assert.False((await gateway.Client.CampaignAsync("billing", new("rival", WaitMs: 500))).Elected);
+        Assert.False(elected.IsCompleted);
+        first.StandardInput.Close();
+        var secondToken = (await elected.WaitAsync(Deadlines.Condition)).Fence.Token;
+
+        using var third = StartReleased();
+        var thirdToken = TokenOfAsync(third);
+        Assert.Null(await gateway.Client.Locks.TryAcquireAsync("billing", new() { Wait = TimeSpan.FromSeconds(2) }));
+        Assert.False(thirdToken.IsCompleted);
+        await elector.DisposeAsync();
+
+        Assert.InRange(secondToken, firstToken + 1, await thirdToken - 1);
+        third.StandardInput.Close();
+        await Task.WhenAll(first.WaitForExitAsync(), third.WaitForExitAsync());
+
+        Process StartReleased() => Process.Start(new ProcessStartInfo("dotnet", [released, $"{gateway.Address}"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+
+        static async Task<long> TokenOfAsync(Process candidate) =>
+            long.Parse((await candidate.StandardOutput.ReadLineAsync().WaitAsync(Deadlines.Condition))!, CultureInfo.InvariantCulture);
     }
 
     [EarlierVersionFact]

@@ -22,10 +22,25 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
     /// <returns>The assembly.</returns>
     public Task<string> BuildGatewayAsync() => BuildAsync("src/Gateway", "Quorate.Gateway.dll");
 
+    /// <summary>Builds a console program against this version's client.</summary>
+    /// <param name="name">Identifies the program in the cache, so a changed program needs another one.</param>
+    /// <returns>The assembly.</returns>
+    public Task<string> BuildProgramAsync(string name, string program) => BuildAsync(name, $"{name}.dll", folder =>
+    {
+        Directory.CreateDirectory(folder);
+        File.WriteAllText(Path.Combine(folder, "Program.cs"), program);
+        File.WriteAllText(Path.Combine(folder, $"{name}.csproj"), """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>
+              <ItemGroup><ProjectReference Include="../src/Client/Quorate.Client/Quorate.Client.csproj" /></ItemGroup>
+            </Project>
+            """);
+    });
+
     public static Task<string> GitAsync(params string[] arguments) => LocalServer.RunAsync("git", ["-C", Paths.Repository, .. arguments]);
 
     /// <summary>The sources stay beside the result: the gateway serves the console's files from there.</summary>
-    private async Task<string> BuildAsync(string project, string assembly)
+    private async Task<string> BuildAsync(string project, string assembly, Action<string>? writeProject = null)
     {
         // The build refers to packages that come with the installed runtime.
         var source = Path.Combine(Directory.CreateDirectory(Paths.Cache).FullName, $"release-{Commit}-{Environment.Version}");
@@ -45,6 +60,7 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
 
         if (!File.Exists(built))
         {
+            writeProject?.Invoke(Path.Combine(source, project));
             await LocalServer.RunAsync(
                 "dotnet", "build", Path.Combine(source, project), "-c", "Release", "-nodeReuse:false", "-p:RunAnalyzers=false",
                 "-p:ImportDirectoryBuildTargets=false", "-p:EnableSourceControlManagerQueries=false", "-p:ContinuousIntegrationBuild=false",

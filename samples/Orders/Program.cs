@@ -1,43 +1,37 @@
-using System.Text.Json;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
-using Quorate.Client;
-using Quorate.Client.Coordination;
-using Quorate.Contracts;
+using Orders;
 
-// Where the state is kept is a matter of these settings, and of nothing below.
-var settings = new ConfigurationBuilder().AddEnvironmentVariables().AddCommandLine(args).Build();
-await using var services = new ServiceCollection().AddQuorate(settings).BuildServiceProvider();
-var quorate = services.GetRequiredService<QuorateClient>();
-var order = settings["order"] ?? "order-1";
+var builder = WebApplication.CreateBuilder(args);
+var connection = builder.Configuration.GetConnectionString("quorate") ?? "http://localhost:5080";
 
-// One instance at a time looks after an order.
-await using var guard = await services.GetRequiredService<IDistributedLock>().AcquireAsync($"orders/{order}", TimeSpan.FromSeconds(10));
-Console.WriteLine($"{order} is mine");
+// One program stands for two releases. The second has a further step, which Receipts=false leaves out of new runs.
+var knowsReceipts = builder.Configuration.GetValue("Release", 1) >= 2;
+var sendsReceipts = knowsReceipts && builder.Configuration.GetValue("Receipts", true);
+var database = new OrderDatabase(builder.Configuration["Database"] ?? "orders.db");
 
-await quorate.PutWorkflowAsync("orders", new WorkflowDefinition(
-[
-    new("reserve", Compensation: "orders"),
-    new("charge", After: ["reserve"], MaxAttempts: 5),
-    new("pack", After: ["reserve"]),
-    new("ship", After: ["charge", "pack"]),
-]));
+builder.Configuration.AddQuorate(connection, "orders/");
+builder.Services.Configure<Limits>(builder.Configuration.GetSection("Limits"));
+builder.Services.AddQuorate(connection).AddSingleton(database).AddHealthChecks().AddQuorate();
 
-// Starting the same run again has no effect: after a crash, the run resumes.
-await quorate.StartRunAsync("orders", new StartRunRequest(order, JsonElement.Parse("""{"amount":120}""")));
-
-using var stop = new CancellationTokenSource();
-var worker = quorate.WorkAsync("orders", HandleAsync, stop: stop.Token);
-var run = await services.GetRequiredService<IStateSynchronizer>().WatchWorkflowAsync("orders", order).LastAsync();
-await stop.CancelAsync();
-await worker;
-
-var topology = await services.GetRequiredService<INodeManager>().GetTopologyAsync();
-Console.WriteLine($"{order} is {run.Status}; orders: {(await quorate.ListRunsAsync("orders")).Total}, nodes: {topology.Cluster.Nodes.Count}");
-
-static Task<JsonElement?> HandleAsync(WorkflowTask task, CancellationToken cancellation)
+var parallel = new WorkerOptions { Concurrency = 4 };
+builder.Services.AddQueueHandler<PlaceOrder>(Fulfillment.Queue, parallel);
+builder.Services.AddWorkflow(Fulfillment.Workflow, sendsReceipts ? Fulfillment.WithReceipt : Fulfillment.Basic);
+builder.Services.AddStepHandler<ReserveStock>(Fulfillment.Workflow, "reserve", parallel);
+builder.Services.AddStepHandler<ChargeCard>(Fulfillment.Workflow, "charge", parallel);
+builder.Services.AddStepHandler<ShipParcel>(Fulfillment.Workflow, "ship", parallel);
+if (knowsReceipts)
 {
-    // A payment provider would be given task.IdempotencyKey, a database task.FencingToken.
-    Console.WriteLine($"{(task.Compensates ? "undo" : "do")} {task.Step} for {task.Run}");
-    return Task.FromResult<JsonElement?>(null);
+    builder.Services.AddStepHandler<SendReceipt>(Fulfillment.Workflow, "receipt");
 }
+
+builder.Services.AddLeaderService<ResendOrders>("orders/resend");
+
+var app = builder.Build();
+app.MapHealthChecks("/health");
+app.MapGet("/orders", database.List);
+app.MapPost("/orders", async (Order order, QuorateSender sender) =>
+{
+    database.Add(order);
+    await sender.SendAsync(Fulfillment.Queue, order, dedupId: order.Id);
+    return Results.Accepted();
+});
+app.Run();

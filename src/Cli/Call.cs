@@ -8,7 +8,7 @@ internal sealed class Call(ParseResult parsed, Signals signals)
 {
     public static readonly Option<string> Url = new("--url")
     {
-        Description = "Comma-separated gateway URLs, used with the token in QUORATE_TOKEN. Default: QUORATE_URL, or the current context.", Recursive = true,
+        Description = "Comma-separated gateway URLs, used with QUORATE_TOKEN or QUORATE_TOKEN_FILE. Default: QUORATE_URL, or the current context.", Recursive = true,
     };
 
     public static readonly Option<string> ContextName = new("--context") { Description = "Use this context instead of the current one.", Recursive = true };

@@ -14,15 +14,48 @@ internal sealed record Context(string Url, string? Token = null, string? TokenFi
         var connection = QuorateConnection.Parse(Url);
 
         // Commands share standard error with the programs that they run, and report a lost lease or an outage themselves.
-        return new QuorateClient(Transport.CreateHttpClient(connection), TokenFor(connection, variable)).WithErrorHandler(_ => { });
+        var http = Transport.CreateHttpClient(connection);
+        var file = FileFor(connection, variable);
+        var token = TokenFor(file, connection, variable);
+        var client = new QuorateClient(http, token).WithErrorHandler(_ => { });
+        return file is null ? client : client.WithToken(_ => new(Renewed()));
+
+        // A file that is being replaced can be missing or empty for a moment.
+        string? Renewed()
+        {
+            token = File.Exists(file) && TokenFor(file, connection, variable) is [_, ..] current ? current : token;
+            return token;
+        }
     }
 
     /// <summary>Members that this version does not know. They are written back.</summary>
     public Dictionary<string, object?>? Other { get; set; }
 
-    private string? TokenFor(QuorateConnection connection, string variable)
+    /// <summary>The file from which a command that keeps running renews its token; null if there is none.</summary>
+    private string? FileFor(QuorateConnection connection, string variable)
     {
-        var (text, source) = File.Exists(TokenFile) ? (File.ReadAllText(TokenFile), $"The token in {TokenFile}")
+        if (File.Exists(TokenFile))
+        {
+            return TokenFile;
+        }
+
+        if ((Token ?? connection.Token) is not null)
+        {
+            return null;
+        }
+
+        var file = connection.TokenFile ?? Environment.GetEnvironmentVariable($"{variable}_FILE");
+        if (string.IsNullOrEmpty(file))
+        {
+            return null;
+        }
+
+        return File.Exists(file) ? file : throw new ExitException(Exit.Usage, $"The token file {file} does not exist.");
+    }
+
+    private string? TokenFor(string? file, QuorateConnection connection, string variable)
+    {
+        var (text, source) = file is not null ? (File.ReadAllText(file), $"The token in {file}")
             : (Token ?? connection.Token) is { } given ? (given, "The token")
             : (Environment.GetEnvironmentVariable(variable), variable);
         return (text?.Trim() is var word && !word.AsSpan().ContainsAnyExceptInRange('!', '~') ? word : SecretText.Secret(text!)) switch

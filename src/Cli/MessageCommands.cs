@@ -13,11 +13,15 @@ internal static class MessageCommands
     private static readonly Option<TimeSpan?> Delay = Duration("--delay", "Delay before the first delivery.");
     private static readonly Option<int?> MaxDeliveries = Flag<int?>(
         "--max-deliveries", "Number of failed deliveries after which a message is dead-lettered. Default for a new queue: 5.");
-    private static readonly Option<string> Exec = Flag<string>(
-        "--exec", "A shell command that receives the body on standard input. Exit code 0 acks the message, and any other nacks it. Default: print the body.");
+    private static readonly Option<TimeSpan?> Visibility = Duration(
+        "--visibility", "How long a message stays hidden after its consumer dies. Default for a new queue: 30s.");
+    private static readonly Option<TimeSpan?> RetryDelay = Duration(
+        "--retry-delay", "Delay after the first failed delivery. It doubles with each failure. Default for a new queue: 1s.");
+    private static readonly Option<TimeSpan?> MaxRetryDelay = Duration(
+        "--max-retry-delay", "The longest delay after a failed delivery. Default for a new queue: 64s.");
+    private static readonly Option<string> ErrorGroup = Flag<string>(
+        "--error-group", "Move only the dead letters of one group from 'quorate queue errors'.");
     private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many messages. Default: run until interrupted.");
-    private static readonly Option<TimeSpan?> Ttl = Duration(
-        "--ttl", "Visibility timeout: how long a message stays hidden after this process dies. Default: 15s.");
     private static readonly Option<bool> DryRun = Flag<bool>(
         "--dry-run", "Print the number of dead letters and a value for --as-of, without moving any.");
     private static readonly Option<string> AsOf = Flag<string>(
@@ -26,10 +30,16 @@ internal static class MessageCommands
 
     public static Command Queue() => new("queue", "Creates queues, and sends and receives messages.")
     {
-        new Command("create", "Creates a queue. If it exists, changes only the settings that are given.") { Name, MaxDeliveries }.Runs(CreateAsync),
+        new Command("create", "Creates a queue. If it exists, changes only the settings that are given.")
+        {
+            Name, MaxDeliveries, Visibility, RetryDelay, MaxRetryDelay,
+        }.Runs(CreateAsync),
         new Command("send", "Sends messages, and prints their ids.") { Name, Body, AsString, Priority, Delay }.Runs(SendAsync),
-        new Command("consume", "Consumes messages, one at a time.") { Name, Exec, Count, Ttl }.Runs(ConsumeAsync),
-        new Command("redrive", "Returns dead letters to the queue, and prints their number.") { Name, DryRun, AsOf }
+        ConsumeCommand.Create(Name, Count),
+        new Command("pause", "Pauses deliveries. Producers can still send.") { Name }.Runs(PauseAsync),
+        new Command("resume", "Resumes the deliveries of a paused queue.") { Name }.Runs(ResumeAsync),
+        new Command("errors", "Groups the dead letters by their errors.") { Name }.Runs(ErrorsAsync),
+        new Command("redrive", "Returns dead letters to the queue, and prints their number.") { Name, ErrorGroup, DryRun, AsOf }
             .Runs(RedriveAsync),
     };
 
@@ -38,7 +48,11 @@ internal static class MessageCommands
 
     private static async Task CreateAsync(Call call)
     {
-        var settings = new QueueConfiguration(call.Get(MaxDeliveries));
+        var settings = new QueueConfiguration(call.Get(MaxDeliveries), (long?)call.Get(Visibility)?.TotalMilliseconds)
+        {
+            RetryDelayMs = (long?)call.Get(RetryDelay)?.TotalMilliseconds,
+            MaxRetryDelayMs = (long?)call.Get(MaxRetryDelay)?.TotalMilliseconds,
+        };
         call.Print(await call.Client.PutQueueAsync(call.Get(Name), settings, call.Reason, call.Stop), "Ready.");
     }
 
@@ -82,71 +96,32 @@ internal static class MessageCommands
         void Print(EnqueuedMessageView sent) => call.Print(sent, $"{sent.Id}");
     }
 
-    private static async Task ConsumeAsync(Call call)
+    private static async Task PauseAsync(Call call) =>
+        call.Print(await call.Client.PauseQueueAsync(call.Get(Name), call.Reason, call.Stop), "Paused.");
+
+    private static async Task ResumeAsync(Call call) =>
+        call.Print(await call.Client.ResumeQueueAsync(call.Get(Name), call.Reason, call.Stop), "Resumed.");
+
+    private static async Task ErrorsAsync(Call call)
     {
-        var (left, options) = (call.Get(Count), new WorkerOptions { Lease = LeaseCommands.TtlOf(call.Get(Ttl)), OnError = error => Call.Complain(error.Message) });
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, new CancellationToken(left == 0));
-        var (anySucceeded, anyFailed, outputFailed) = (false, false, false);
-        await call.Client.ConsumeAsync(call.Get(Name), HandleAsync, options, enough.Token, settled: () => (--left == 0 ? enough : null)?.Cancel());
-
-        // The queue retries a failed message, so some failures are a normal outcome for a consumer.
-        call.Exit = outputFailed || (anyFailed && !anySucceeded && !call.Stop.IsCancellationRequested) ? Exit.Failed : Exit.Done;
-
-        async Task HandleAsync(DeliveredMessage message, Lease lease, CancellationToken _)
+        var errors = await call.Client.GetDeadLetterErrorsAsync(call.Get(Name), call.Stop);
+        var rows = errors.Groups.Select(group => new object?[] { group.Id, group.Count, group.LastAt, group.Pattern ?? group.Error });
+        call.PrintTable(errors, ["GROUP", "COUNT", "LAST", "ERROR"], rows);
+        var unlisted = errors.Others + errors.Total - errors.Scanned;
+        if (unlisted > 0)
         {
-            try
-            {
-                await DeliverAsync(message, lease);
-                anySucceeded = true;
-            }
-            catch
-            {
-                anyFailed = true;
-                throw;
-            }
+            Call.Complain($"Dead letters that are not listed: {unlisted}.");
         }
 
-        async Task DeliverAsync(DeliveredMessage message, Lease lease)
+        if (errors.PayloadsHidden)
         {
-            if (Signals.IsOutputClosed())
-            {
-                await enough.CancelAsync();
-            }
-
-            if (call.Get(Exec) is not { } command)
-            {
-                var text = Signals.IsOutputClosed() ? throw new IOException("Standard output was closed.") : Call.TextOf(message.Body);
-                try
-                {
-                    call.Print(message, text);
-                    if (WindowsPipe.IsClosed)
-                    {
-                        throw new IOException("Standard output was closed.");
-                    }
-
-                    return;
-                }
-                catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-                {
-                    // Stopping first returns the message uncounted. Otherwise a full disk would turn the whole queue into dead letters.
-                    outputFailed = true;
-                    await enough.CancelAsync();
-                    throw;
-                }
-            }
-
-            var variables = new Dictionary<string, object?> { ["QUORATE_MESSAGE_ID"] = message.Id, ["QUORATE_DELIVERIES"] = message.Deliveries, ["TRACEPARENT"] = message.Headers.GetValueOrDefault("traceparent") };
-            using var supervisor = new Supervisor([Supervisor.Shell, command], Call.TextOf(message.Body));
-            if (await supervisor.GuardAsync(lease, options.Lease, variables, call.Signals) is not 0 and var code)
-            {
-                throw new ExitException(Exit.Failed, $"Message {message.Id} was returned to the queue: the command exited with {code}.");
-            }
+            Call.Complain($"The errors need a grant on '{SystemView.Own}/{call.Get(Name)}' in {AccessAreas.Payloads}.");
         }
     }
 
     private static async Task RedriveAsync(Call call)
     {
-        var request = new RedriveRequest { AsOf = call.Get(AsOf) };
+        var request = new RedriveRequest { AsOf = call.Get(AsOf), ErrorGroup = call.Get(ErrorGroup) };
         if (call.Get(DryRun))
         {
             var preview = await call.Client.PreviewRedriveAsync(call.Get(Name), request, call.Stop);

@@ -54,9 +54,11 @@ internal sealed partial class Supervisor : IDisposable
     /// <summary>
     /// Runs the command while a lease is held. It gets SIGTERM when a quarter of the TTL is left, and SIGKILL at the lease's end by this machine's clock.
     /// </summary>
+    /// <param name="overdue">Stops the command as a lost lease does.</param>
     /// <returns>Its exit code.</returns>
     /// <exception cref="ExitException">It was stopped.</exception>
-    public async Task<int> GuardAsync(Lease lease, TimeSpan ttl, Dictionary<string, object?> variables, Signals signals)
+    public async Task<int> GuardAsync(
+        Lease lease, TimeSpan ttl, Dictionary<string, object?> variables, Signals signals, CancellationToken overdue = default)
     {
         signals.Stop.ThrowIfCancellationRequested();
         if ((await _child).Process.HasExited)
@@ -73,16 +75,17 @@ internal sealed partial class Supervisor : IDisposable
         using var awake = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(PosixSignal.SIGTSTP, context => context.Cancel = true);
         signals.Received += Forward;
         _ = _input is null ? null : FeedAsync(supervisor.StandardInput, _input);
-        var wasLate = await TellAsync(new BinaryWriter(pipe, StandardStreams.Utf8), variables, lease, ttl / 4, supervisor.WaitForExitAsync());
+        var wasLate = await TellAsync(new BinaryWriter(pipe, StandardStreams.Utf8), variables, lease, ttl / 4, supervisor.WaitForExitAsync(CancellationToken.None), overdue);
 
         Signals.SendToSession(supervisor.Id, Signals.Terminate);
         for (var waited = 0; waited < LastGraceMs && lease.IsHeld && Signals.SendToSession(supervisor.Id, 0); waited += TickMs)
         {
-            await Task.Delay(TickMs);
+            await Task.Delay(TickMs, CancellationToken.None);
         }
 
         Signals.SendToSession(supervisor.Id, Signals.Kill);
         signals.Received -= Forward;
+        overdue.ThrowIfCancellationRequested();
         return wasLate && supervisor.ExitCode == (int)Exit.Signalled + Signals.Kill
             ? throw new ExitException(Exit.LeaseLost, "The lease was revoked or could not be renewed, so the command was stopped.")
             : supervisor.ExitCode;
@@ -116,18 +119,20 @@ internal sealed partial class Supervisor : IDisposable
     }
 
     /// <returns>Whether a deadline passed, or the lease was lost, before the exit.</returns>
-    private static async Task<bool> TellAsync(BinaryWriter deadlines, Dictionary<string, object?> variables, Lease lease, TimeSpan grace, Task exit)
+    private static async Task<bool> TellAsync(
+        BinaryWriter deadlines, Dictionary<string, object?> variables, Lease lease, TimeSpan grace, Task exit, CancellationToken overdue)
     {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(lease.LostToken, overdue);
         var wasLate = false;
         try
         {
             WriteVariables(deadlines, variables);
-            while (!exit.IsCompleted && NowMs + (long)lease.Remaining.TotalMilliseconds is var killAt && lease.IsHeld)
+            while (!exit.IsCompleted && !overdue.IsCancellationRequested && NowMs + (long)lease.Remaining.TotalMilliseconds is var killAt && lease.IsHeld)
             {
                 var terminateAt = killAt - (long)grace.TotalMilliseconds;
                 deadlines.Write(terminateAt);
                 deadlines.Write(killAt);
-                await Task.WhenAny(exit, Task.Delay(grace / 16, lease.LostToken));
+                await Task.WhenAny(exit, Task.Delay(grace / 16, ended.Token));
                 wasLate |= NowMs >= terminateAt;
             }
 

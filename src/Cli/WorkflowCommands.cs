@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using static Quorate.Cli.Syntax;
 
@@ -68,9 +69,11 @@ internal static class WorkflowCommands
 
     private static async Task StartAsync(Call call)
     {
+        var trace = Environment.GetEnvironmentVariable("TRACEPARENT");
         var request = new StartRunRequest(call.Get(Id), await ValueAsync(call, Input), ProposalsOf(call.Get(Proposals) ?? []))
         {
             Version = call.Get(Version),
+            TraceParent = ActivityContext.TryParse(trace, null, out _) ? trace : null,
         };
         var run = await call.Client.StartRunAsync(call.Get(Name), request, call.Reason, call.Stop);
         if (!run.Changed)

@@ -72,7 +72,7 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
         elector.Start();
 
         var term = await elector.WaitAsync().WaitAsync(Eventually.Deadline);
-        Assert.Equal(term.Fence.Token, (await Client.GetLockAsync(Name)).FencingToken);
+        Assert.Equal(term.Fence.Token, (await Client.GetElectionAsync(Name)).FencingToken);
     }
 
     [Fact]

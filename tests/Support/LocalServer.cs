@@ -84,6 +84,15 @@ internal class LocalServer(string program, int port, string[] arguments) : IAsyn
         _process = null;
     }
 
+    /// <summary>SIGTERM. The server must exit with 0.</summary>
+    public async Task StopAsync()
+    {
+        Signal("-TERM");
+        await _process!.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(0, _process.ExitCode);
+        _process = null;
+    }
+
     /// <summary>SIGSTOP: connections stay open, nothing answers.</summary>
     public void Pause() => Signal("-STOP");
 

@@ -402,6 +402,8 @@ class DequeueRequest(TypedDict):
 class DequeueResponse(TypedDict):
     #: The messages, highest priority first and FIFO within a priority. Empty if none were available.
     messages: list[DeliveredMessage]
+    #: The visibility timeout of these deliveries in milliseconds. Absent without a message.
+    visibilityMs: NotRequired[int | None]
 
 
 class DocumentChange(TypedDict):
@@ -638,10 +640,14 @@ class LiveMessage(TypedDict):
 class NackRequest(TypedDict):
     #: 1 to 1,000 receipts returned by dequeue.
     receipts: list[str]
-    #: Milliseconds until redelivery: at most 2,592,000,000. With 0 (default), messages return to their original positions immediately; with a delay, to the end of the queue.
+    #: Milliseconds until redelivery: at most 2,592,000,000. With 0, messages return to their original positions immediately; with a delay, to the end of the queue. Default: the queue's retry delay if there is an `error`, and otherwise 0.
     delayMs: NotRequired[int | None]
     #: If true, this delivery does not count toward `maxDeliveries`. Use it when the consumer is shutting down. Cannot be combined with a delay.
     uncounted: NotRequired[bool | None]
+    #: Why the delivery failed. The message keeps the first 1,000 characters.
+    error: NotRequired[str | None]
+    #: False makes the messages dead letters immediately. It needs an `error`. Default true.
+    retry: NotRequired[bool | None]
 
 
 class MissingRegion(TypedDict):
@@ -865,6 +871,10 @@ class QueueConfiguration(TypedDict):
     overflow: NotRequired[Literal["reject", "dropOldest"] | None]
     #: Milliseconds for which deduplication ids are retained: 0 (no deduplication) to 604,800,000. Default 300,000.
     dedupWindowMs: NotRequired[int | None]
+    #: Milliseconds until a message is delivered again after its first failure: 0 to 2,592,000,000. The delay doubles with each further failure. Default 1,000.
+    retryDelayMs: NotRequired[int | None]
+    #: The limit of that doubling in milliseconds: 0 to 2,592,000,000. Default 64,000.
+    maxRetryDelayMs: NotRequired[int | None]
 
 
 class ReleaseLockRequest(TypedDict):
@@ -1041,6 +1051,10 @@ class StartRunRequest(TypedDict):
     input: NotRequired[Any]
     #: The proposal id for each step that waits for a change proposal.
     proposals: NotRequired[dict[str, int] | None]
+    #: The version of the definition: the current one (default), or one of the 20 before it.
+    version: NotRequired[int | None]
+    #: A W3C `traceparent`. The run's tasks have it, so that their workers continue the trace.
+    traceParent: NotRequired[str | None]
 
 
 class SwapSystemValueRequest(TypedDict):
@@ -1143,6 +1157,8 @@ class TakeTaskRequest(TypedDict):
     leaseMs: NotRequired[int | None]
     #: Milliseconds to wait for a task: 0 (default) to 600,000.
     waitMs: NotRequired[int | None]
+    #: The names of 1 to 100 steps that the worker handles, with their compensations. It receives only their tasks. Default: all steps.
+    steps: NotRequired[list[str] | None]
 
 
 class WorkflowTask(TypedDict):
@@ -1167,3 +1183,5 @@ class WorkflowTask(TypedDict):
     timeoutMs: int | None
     #: The version of the workflow's definition that the run uses.
     version: NotRequired[int | None]
+    #: The W3C `traceparent` with which the run was started.
+    traceParent: NotRequired[str | None]

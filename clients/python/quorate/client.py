@@ -1,29 +1,26 @@
 import math
 import os
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from functools import partial
-from threading import Event
 from typing import Literal, NamedTuple, cast
 from urllib.parse import quote
 
 from . import api
 from .blobs import Blobs
 from .clock import monotonic
-from .connection import OutageLog, QuorateError, log, segment, with_query
+from .connection import OutageLog, log, segment, with_query
 from .contenders import BlockedLoopError, Contender, contend
-from .deferred import finish_work, is_deferred_function, is_deferred_result
 from .documents import Documents
-from .failures import ends_process, is_shutdown
-from .lease import Grant, Lease, Lock
+from .lease import Grant
 from .locks import Locks
-from .loops import POLL, GIVE_BACK, LONGEST_WAIT, OUTAGE_PAUSE, POLL, TTL, identity, ms
+from .loops import POLL, TTL, identity, ms
+from .queues import Queues
 from .scopes import scope
 from .values import check_value
 from .waiting import interruptible
 from .workflows import Workflows
 
 KEYS_PER_PAGE = 1000
-NOT_ASYNC = "The handler must not be async or a generator: its messages would be acked before it has run."
 
 
 class _WatchFields(NamedTuple):
@@ -41,7 +38,7 @@ class WatchEvent(_WatchFields):
     position: str = ""
 
 
-class Quorate(Documents, Blobs, Locks, Workflows):
+class Quorate(Documents, Blobs, Locks, Queues, Workflows):
     """A client that threads may share. Durations are in seconds."""
 
     def get(self, key: str) -> api.KeyView | None:
@@ -87,10 +84,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
 
     @scope
     def leader(self, election: str, *, ttl: float = TTL, value: object = None, primitive: Literal["election", "lock"] = "election") -> Iterator[Grant]:
-        """Waits to be elected, and leads for a `with` block. Raises LeaseLostError when the term ended before the block.
-
-        All candidates for a name must use the same `primitive`. The .NET client uses "lock" by default.
-        """
+        """Waits to be elected, and leads for a `with` block. Raises LeaseLostError when the term ended before the block."""
         if primitive not in ("election", "lock"):
             raise ValueError(f"primitive must be 'election' or 'lock', but is {primitive!r}.")
         if primitive == "lock":
@@ -133,43 +127,6 @@ class Quorate(Documents, Blobs, Locks, Workflows):
         finally:
             if os.getpid() == pid:
                 self._give_back(f"{path}/resign", api.ResignRequest(candidate=candidate))
-
-    def consume(
-        self, queue: str, handle: Callable[[api.DeliveredMessage, Lease], object], *, stop: Event | None = None, visibility: float = TTL, retry_delay: float = 1,
-    ) -> None:
-        """Handles one message after the other until `stop` is set: acked when the handler returns, given back when it raises."""
-        if is_deferred_function(handle):
-            raise TypeError(NOT_ASYNC)
-        path, stop, pid = f"queues/{segment(queue)}", stop or Event(), os.getpid()
-        body = api.DequeueRequest(max=1, visibilityMs=ms(visibility, "visibility"), consumer=identity())
-        delay_ms = ms(retry_delay, "retry_delay")
-        report = OutageLog(f"Consuming {queue!r}")
-        for answer, asked_at in self._poll(report, f"{path}/dequeue", body, stop, lambda error: error.transient):
-            for message in answer["messages"]:
-                receipts = [message["receipt"]]
-                uncounted = api.NackRequest(receipts=receipts, uncounted=True)
-                if stop.is_set():
-                    return self._give_back(f"{path}/nack", uncounted)
-                renew = partial(self._post, report, f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility, "visibility")))
-                deferred = False
-                try:
-                    with Lease(f"{queue}#{message['id']}", visibility, asked_at, renew) as lease:
-                        result = handle(message, lease)
-                        deferred = is_deferred_result(result)
-                        if deferred:
-                            raise TypeError(NOT_ASYNC)
-                        finish_work(result)
-                    if os.getpid() != pid:  # The handler has forked. Only the parent settles the message and continues.
-                        return
-                    self._settle(report, f"{path}/ack", api.AckRequest(receipts=receipts), visibility)
-                except BaseException as error:
-                    if os.getpid() != pid:
-                        raise
-                    log.exception("Message %d of %r was not acked", message["id"], queue)
-                    stops = stop.is_set() or deferred or is_shutdown(error)
-                    self._give_back(f"{path}/nack", uncounted if stops else api.NackRequest(receipts=receipts, delayMs=delay_ms))
-                    if deferred or ends_process(error):
-                        raise
 
     def watch(self, prefix: str, *, after: int | str | None = None) -> Iterator[WatchEvent]:
         """The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`."""

@@ -17,6 +17,7 @@ from . import api
 from .clock import monotonic
 from .encoding import encode_header, encode_headers, encode_path
 from .proxy import send
+from .tokens import Token, choose_token
 from .values import check_durations, check_value
 from .waiting import check_wait
 
@@ -69,14 +70,17 @@ class OutageLog:
 class Connection:
     """Talks to one gateway until it fails, then to the next."""
 
-    def __init__(self, url: str | Sequence[str] | None = None, token: str | None = None, *, timeout: float | None = 5, retry: float = 30) -> None:
+    def __init__(
+        self, url: str | Sequence[str] | None = None, token: Token | None = None, *,
+        token_file: str | os.PathLike[str] | None = None, timeout: float | None = 5, retry: float = 30,
+    ) -> None:
         """`url` names gateways of one cluster. `timeout` is for one attempt; `retry` is how long a request is repeated after its first failure."""
         check_durations(timeout=timeout, retry=retry)
         url = url or os.environ.get("QUORATE_URL") or "http://localhost:5080"
         self._urls = [each.strip().rstrip("/") for each in (url.split(",") if isinstance(url, str) else url)]
         if not all(each.startswith(("http://", "https://")) for each in self._urls):
             raise ValueError(f"A gateway address must begin with http:// or https://, but url is {url!r}.")
-        self._token = (os.environ.get("QUORATE_TOKEN", "") if token is None else token).strip()
+        self._token = choose_token(token, token_file)
         self._retry, self._current = retry, 0
         self._timeout = math.inf if timeout is None else timeout
 
@@ -187,6 +191,19 @@ class Connection:
                 raise
             return None
 
+    def _current_token(self) -> str:
+        if not callable(self._token):
+            return self._token.strip()
+        try:
+            token = self._token()
+        except Exception as cause:  # An identity provider has outages too.
+            error = QuorateError(f"The token could not be obtained: {cause}")
+            error._may_be_applied = False
+            raise error from cause
+        if not isinstance(token, str | None):
+            raise TypeError(f"The token callback must return a string, but returned a {type(token).__name__}.")
+        return (token or "").strip()
+
     @contextmanager
     def _open(self, method: str, path: str, data: bytes | None, headers: dict[str, str], timeout: float) -> Iterator[HTTPResponse]:
         """One attempt. Whatever goes wrong with it, also while the answer is read, is a QuorateError."""
@@ -196,8 +213,9 @@ class Connection:
         request = Request(f"{url}/api/v1/{encode_path(path)}", data, encode_headers(headers), method=method)
         if data is not None and not request.has_header("Content-type"):
             request.add_header("Content-Type", "application/json")
-        if self._token:
-            request.add_unredirected_header("Authorization", encode_header("Authorization", f"Bearer {self._token}"))
+        token = self._current_token()
+        if token:
+            request.add_unredirected_header("Authorization", encode_header("Authorization", f"Bearer {token}"))
         try:
             try:
                 with send(request, min(timeout, LONGEST_TIMEOUT)) as response:
@@ -213,6 +231,9 @@ class Connection:
             check_wait()  # A disconnect by this client is no failure of the gateway.
             error = QuorateError(f"{url} does not respond: {cause}")
             error._may_be_applied = not isinstance(getattr(cause, "reason", cause), ConnectionRefusedError)
+        if error.status == 401 and callable(self._token):  # The token may be about to be replaced.
+            error.transient = True
+            error._may_be_applied = False
         if error.transient and self._current == current:
             self._current = (current + 1) % len(self._urls)
         raise error

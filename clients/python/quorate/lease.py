@@ -41,6 +41,7 @@ class Lease:
     _renew: Callable[..., object]
     _ended: Event = field(default_factory=Event, init=False)
     _cause: Exception | None = field(default=None, init=False)
+    _limit_at: float = field(default=math.inf, init=False)
 
     def __post_init__(self) -> None:
         self._pid, self._lost = os.getpid(), False
@@ -125,11 +126,19 @@ class Lease:
 
     def _keep(self) -> None:
         # The loss of an outer lock does not end the renewals, because the block may still be running.
-        while not self._ended.wait(min(self._until(RENEWED_AFTER), LONGEST_PAUSE)) and self._is_valid():
-            if self._until(RENEWED_AFTER) <= 0:
+        while not self._ended.wait(self._next_check()) and self._is_valid():
+            if monotonic() >= self._limit_at:
+                self._exceed_limit()
+            elif self._until(RENEWED_AFTER) <= 0:
                 self._extend(self._until(TRUSTED))
         if not self._released:
             log.warning("The lease on %r was lost: %s", self.name, self._cause or "it was not renewed in time.")
+
+    def _next_check(self) -> float:
+        return min(self._until(RENEWED_AFTER), self._limit_at - monotonic(), LONGEST_PAUSE)
+
+    def _exceed_limit(self) -> None:
+        self._end()
 
     def _extend(self, retry: float) -> None:
         now = monotonic()

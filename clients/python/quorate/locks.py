@@ -152,7 +152,7 @@ class Owner:
                     with interruptible(check_turn if waits else check, disconnects=waits and can_end_early):
                         grant = self.client._wait(
                             report, path, request, left if waits else 0,
-                            key=str(uuid4()), retry=max(self.client._retry, left))
+                            key=str(uuid4()), retry=max(self.client._retry, left), keeps_place=True)
                     return grant, asked_at
                 except (WaitCancelledError, LeaseLostError, BlockedLoopError):
                     self._release_unread(contender.parts)

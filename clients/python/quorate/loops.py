@@ -15,6 +15,7 @@ from .values import check_value
 
 TTL = 30.0
 LONGEST_WAIT = 50.0  # Proxies often cut a request after a minute.
+LONGEST_PLACE = 600.0  # The gateway's limit on a wait. Its heartbeats keep a proxy from cutting the request.
 POLL = 2.0  # Work that a frozen gateway has received must be claimed at the next one before its lease ends.
 OUTAGE_PAUSE = 1.0
 GIVE_BACK = 2.0
@@ -24,11 +25,13 @@ FIRST_REPORT = 1 / 4  # Of a lease.
 class Loops(Connection):
     def _wait(
         self, report: OutageLog, path: str, body: Mapping[str, object], wait: float, *,
-        key: str | None = None, retry: float | None = None,
+        key: str | None = None, retry: float | None = None, keeps_place: bool = False,
     ) -> Any:
-        wait = min(max(0, wait), LONGEST_WAIT)
-        headers = {"Idempotency-Key": key} if key else None
-        timeout = self._timeout + wait
+        wait = min(max(0, wait), LONGEST_PLACE if keeps_place else LONGEST_WAIT)
+        headers = {"Idempotency-Key": key} if key else {}
+        if wait > LONGEST_WAIT:
+            headers["Prefer"] = "heartbeat"
+        timeout = self._timeout + min(wait, LONGEST_WAIT)  # It limits each silence, and not the whole response.
         body = dict(body, waitMs=ms(wait, "wait"))
         return self._post(report, path, body, headers=headers, timeout=timeout, once=False, retry=retry)
 

@@ -71,12 +71,15 @@ Handler = Callable[[api.WorkflowTask, Cancellation], object]
 class Workflows(Loops):
     def start_run(
         self, workflow: str, input: object = None, *, run_id: str | None = None,
-        proposals: dict[str, int] | None = None, version: int | None = None, headers: Mapping[str, str] | None = None,
+        proposals: dict[str, int] | None = None, version: int | None = None, trace_parent: str | None = None,
+        headers: Mapping[str, str] | None = None,
     ) -> api.RunResponse:
         """Starts a run. Repeating `run_id` with the same input starts no second one."""
         body = api.StartRunRequest(id=run_id, input=input, proposals=proposals)
         if version is not None:
             body["version"] = version
+        if trace_parent is not None:
+            body["traceParent"] = trace_parent
         return cast(api.RunResponse, self.request("POST", f"workflows/{segment(workflow)}/runs", body, headers=headers))
 
     def signal_run(

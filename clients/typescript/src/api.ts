@@ -383,6 +383,8 @@ export interface DequeueRequest {
 export interface DequeueResponse {
   /** The messages, highest priority first and FIFO within a priority. Empty if none were available. */
   messages: Array<DeliveredMessage>;
+  /** The visibility timeout of these deliveries in milliseconds. Absent without a message. */
+  visibilityMs?: number | null;
 }
 
 export interface DocumentChange {
@@ -611,10 +613,14 @@ export interface LockRequestPart {
 export interface NackRequest {
   /** 1 to 1,000 receipts returned by dequeue. */
   receipts: Array<string>;
-  /** Milliseconds until redelivery: at most 2,592,000,000. With 0 (default), messages return to their original positions immediately; with a delay, to the end of the queue. */
+  /** Milliseconds until redelivery: at most 2,592,000,000. With 0, messages return to their original positions immediately; with a delay, to the end of the queue. Default: the queue's retry delay if there is an `error`, and otherwise 0. */
   delayMs?: number | null;
   /** If true, this delivery does not count toward `maxDeliveries`. Use it when the consumer is shutting down. Cannot be combined with a delay. */
   uncounted?: boolean | null;
+  /** Why the delivery failed. The message keeps the first 1,000 characters. */
+  error?: string | null;
+  /** False makes the messages dead letters immediately. It needs an `error`. Default true. */
+  retry?: boolean | null;
 }
 
 export interface MissingRegion {
@@ -837,6 +843,10 @@ export interface QueueConfiguration {
   overflow?: "reject" | "dropOldest" | null;
   /** Milliseconds for which deduplication ids are retained: 0 (no deduplication) to 604,800,000. Default 300,000. */
   dedupWindowMs?: number | null;
+  /** Milliseconds until a message is delivered again after its first failure: 0 to 2,592,000,000. The delay doubles with each further failure. Default 1,000. */
+  retryDelayMs?: number | null;
+  /** The limit of that doubling in milliseconds: 0 to 2,592,000,000. Default 64,000. */
+  maxRetryDelayMs?: number | null;
 }
 
 export interface ReleaseLockRequest {
@@ -1601,6 +1611,8 @@ export interface QueueView {
   recentDepths: Array<number> | null;
   /** The value for `If-Match` in a change or a deletion. It covers the configuration. */
   revision?: number | null;
+  /** Whether deliveries are paused. Absent if they are not. */
+  isPaused?: boolean;
   /** The trend of the ready messages, without its history. Only the live topic has it. */
   trend?: RowTrend | null;
   /** The value for `If-Match` in a deletion that must fail if a message has been enqueued since. */
@@ -1835,6 +1847,10 @@ export interface StartRunRequest {
   input?: unknown;
   /** The proposal id for each step that waits for a change proposal. */
   proposals?: Record<string, number> | null;
+  /** The version of the definition: the current one (default), or one of the 20 before it. */
+  version?: number | null;
+  /** A W3C `traceparent`. The run's tasks have it, so that their workers continue the trace. */
+  traceParent?: string | null;
 }
 
 export interface SwapSystemValueRequest {
@@ -1937,6 +1953,8 @@ export interface TakeTaskRequest {
   leaseMs?: number | null;
   /** Milliseconds to wait for a task: 0 (default) to 600,000. */
   waitMs?: number | null;
+  /** The names of 1 to 100 steps that the worker handles, with their compensations. It receives only their tasks. Default: all steps. */
+  steps?: Array<string> | null;
 }
 
 export interface WorkflowTask {
@@ -1961,6 +1979,8 @@ export interface WorkflowTask {
   timeoutMs: number | null;
   /** The version of the workflow's definition that the run uses. */
   version?: number | null;
+  /** The W3C `traceparent` with which the run was started. */
+  traceParent?: string | null;
 }
 
 export interface TakeTaskResponse {

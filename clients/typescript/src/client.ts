@@ -1,18 +1,18 @@
 import type * as api from "./api.js";
 import { now } from "./clock.js";
-import { isTransient, positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
-import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
+import { positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
+import { rejectGeneratorFunction } from "./generators.js";
 import { stringify } from "./json.js";
-import { hold, holdIfGranted } from "./lease.js";
+import { holdIfGranted } from "./lease.js";
 import type { Grant, LeaseOptions } from "./locks.js";
-import { fenceOf, identity, isCausedBy, TTL_MS } from "./loops.js";
+import { fenceOf, identity, TTL_MS } from "./loops.js";
 import { checkOptions, LOOP, requestOptions } from "./options.js";
 import { segment, withQuery } from "./paths.js";
+import { Queues } from "./queues.js";
 import { reporter } from "./reporting.js";
-import { acquiring, settleAll, settleBeforeRelease } from "./unawaited.js";
+import { acquiring, settleBeforeRelease } from "./unawaited.js";
 import { textOf } from "./values.js";
 import { applyMessage, VIEW_FILTER, VIEWS, type LiveView, type ViewFilter, type ViewName, type ViewRow } from "./views.js";
-import { Workflows } from "./workflows.js";
 
 const KEYS_PER_PAGE = 1_000;
 
@@ -22,20 +22,8 @@ export interface Term extends Grant {
 }
 
 export interface LeaderOptions extends LeaseOptions, Pick<api.CampaignRequest, "value"> {
-  /** Must be the same for all candidates for a name. The .NET client uses `"lock"` by default. Default `"election"`. */
+  /** Default `"election"`. */
   primitive?: "election" | "lock";
-}
-
-export interface ConsumeOptions {
-  /** How long a message stays with a consumer that has died. Default 30,000. */
-  visibilityMs?: number;
-  /** Until a message whose handler threw is delivered again. Default 1,000. */
-  retryDelayMs?: number;
-  /** Told of outages, and of messages that were not acked. Default: the client's `onError`. */
-  onError?: (error: unknown) => void;
-  /** Whether a running handler finishes after `signal` is aborted. Its own signal then reports only a lost lease. Default false. */
-  finishOnStop?: boolean;
-  signal?: AbortSignal;
 }
 
 export interface WatchEvent extends api.KvWatchPayload, Pick<api.LiveMessage, "version"> {
@@ -48,7 +36,7 @@ interface KeyPage {
   nextCursor: string | null;
 }
 
-export class Quorate extends Workflows {
+export class Quorate extends Queues {
   /** Undefined when there is no such key. */
   async get(key: string, options?: RequestOptions): Promise<api.KeyView | undefined> {
     return this.find(`kv/${segment(key)}`, "key_not_found", options);
@@ -138,43 +126,6 @@ export class Quorate extends Workflows {
       }
     } finally {
       await this.returnLease(`${path}/resign`, { candidate } satisfies api.ResignRequest, null);
-    }
-  }
-
-  /** Handles one message after the other until the signal is aborted: acked when the handler returns, given back when it throws. */
-  async consume(queue: string, handle: (message: api.DeliveredMessage, signal: AbortSignal) => unknown, options: ConsumeOptions = {}): Promise<void> {
-    checkOptions(options, ["visibilityMs", "retryDelayMs", "finishOnStop", ...LOOP]);
-    rejectGeneratorFunction(handle);
-    const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = this.onError, signal, finishOnStop = false } = options;
-    stringify({ retryDelayMs }); // Throws now, and not at the first nack.
-    const report = reporter(`Consuming '${queue}'`, onError);
-    const interruption = finishOnStop ? undefined : signal;
-    const [path, consumer] = [`queues/${segment(queue)}`, identity()];
-    const request: api.DequeueRequest = { max: 1, visibilityMs, consumer };
-    const polling = { report, signal, isOutage: isTransient, graceMs: 0 };
-    for await (const { answer, askedAt } of this.pollForWork<api.DequeueResponse>(`${path}/dequeue`, request, polling)) {
-      for (const message of answer.messages) {
-        const receipts = [message.receipt];
-        const renew = (options: RequestOptions) => this.post(report, `${path}/extend`, { receipts, visibilityMs } satisfies api.ExtendRequest, options);
-        let hasNotRun = false;
-        try {
-          await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, interruption, async signal => {
-            const result = await handle(message, signal);
-            hasNotRun = isGenerator(result);
-            if (hasNotRun) throw generatorError();
-            // The handler has omitted Promise.all. All its work must end before the message is acked or nacked.
-            const failures: unknown[] = [];
-            await settleAll(result, error => failures.push(error), { isDiscarded: true });
-            if (failures.length > 0) throw failures[0];
-          });
-          await this.settle(report, `${path}/ack`, { receipts } satisfies api.AckRequest, visibilityMs, {});
-        } catch (error) {
-          const nack: api.NackRequest = interruption?.aborted || hasNotRun ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs };
-          await this.returnLease(`${path}/nack`, nack, null);
-          if (hasNotRun) throw error;
-          if (!isCausedBy(interruption, error)) reporter(`Consuming '${queue}'`, onError)(error);
-        }
-      }
     }
   }
 

@@ -7,7 +7,8 @@ import { encodeHeader } from "./headers.js";
 import { checkOperands, parse, stringify } from "./json.js";
 import { checkOptions, REQUEST } from "./options.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
-import { Deadline, pause } from "./signals.js";
+import { Deadline, onAbort, pause } from "./signals.js";
+import { chooseToken, type Token } from "./tokens.js";
 import { checkDurations, textOf } from "./values.js";
 
 const FIRST_PAUSE_MS = 50;
@@ -20,8 +21,10 @@ const SILENCE_MS = 20_000;
 export interface Options {
   /** Gateways of one cluster, as a list or with commas between them. Default: `QUORATE_URL`, or `http://localhost:5080`. */
   url?: string | string[];
-  /** Default: `QUORATE_TOKEN`. */
-  token?: string;
+  /** A function is called for each request, so that it can renew the token. Default: `QUORATE_TOKEN`. */
+  token?: Token;
+  /** A file with the token, which is read for each request. Default: `QUORATE_TOKEN_FILE`. */
+  tokenFile?: string;
   /** For one attempt. Default 5,000. */
   timeoutMs?: number;
   /** How long a request is repeated after its first failure. Default 30,000. */
@@ -85,11 +88,15 @@ export class QuorateError extends Error {
 
 export const hasCode = (error: unknown, ...codes: QuorateError["code"][]) => error instanceof QuorateError && codes.includes(error.code);
 
-export const isTransient = (error: unknown) => error instanceof QuorateError && ([0, 408, 502, 503, 504].includes(error.status) || error.code === "overloaded");
+/** The rejections of a token that the client renews. A later attempt can have a new one. */
+const awaitingNewToken = new WeakSet<QuorateError>();
+
+export const isTransient = (error: unknown) => error instanceof QuorateError
+  && ([0, 408, 502, 503, 504].includes(error.status) || error.code === "overloaded" || awaitingNewToken.has(error));
 
 function mayBeApplied(error: unknown): boolean {
   const cause = (error as { cause?: { code?: unknown } } | undefined)?.cause;
-  return !hasCode(error, "overloaded") && cause?.code !== "ECONNREFUSED";
+  return !hasCode(error, "overloaded", "unauthorized") && cause?.code !== "ECONNREFUSED";
 }
 
 const backOff = (failures: number) => Math.min(FIRST_PAUSE_MS * 2 ** failures, LONGEST_PAUSE_MS) * (1 - Math.random() / 2);
@@ -109,17 +116,18 @@ export class Connection {
   protected readonly retryMs: number;
   protected readonly onError?: ErrorHandler;
   readonly #urls: string[];
-  readonly #token?: string;
+  readonly #token?: Token;
   readonly #alwaysBigInt: boolean;
 
   constructor(options: Options = {}) {
-    checkOptions(options, ["url", "token", "timeoutMs", "retryMs", "alwaysBigInt", "onError"]);
-    const { url = defaults().url || "http://localhost:5080", token = defaults().token } = options;
+    checkOptions(options, ["url", "token", "tokenFile", "timeoutMs", "retryMs", "alwaysBigInt", "onError"]);
+    const { url = defaults().url || "http://localhost:5080" } = options;
     const { timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false, onError } = options;
     this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
     if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`url must begin with http:// or https://, but is '${url}'.`);
     checkDurations({ timeoutMs, retryMs });
-    this.#token = token?.trim();
+    this.#token = chooseToken(options.token, options.tokenFile);
+    if (typeof this.#token !== "function") authorizationOf(this.#token); // Throws now, and not in each attempt.
     this.timeoutMs = timeoutMs;
     this.retryMs = retryMs;
     this.#alwaysBigInt = alwaysBigInt;
@@ -145,6 +153,23 @@ export class Connection {
     return (await this.exchange(method, path, { ...options, body: stringify(body), read, report })) as T;
   }
 
+  /** As `post`, for a long wait. The gateway's heartbeats keep proxies from cutting it, and `timeoutMs` limits each silence. */
+  protected async postWithHeartbeats<T>(
+    report: ErrorHandler, path: string, body: unknown, options: RequestOptions & { timeoutMs: number },
+  ): Promise<T> {
+    const read = (response: Response, attempt: Deadline) => {
+      const rearming = new TransformStream<Uint8Array, Uint8Array>({
+        transform(chunk, controller) {
+          attempt.in(options.timeoutMs);
+          controller.enqueue(chunk);
+        },
+      });
+      return resultOf(new Response(response.body?.pipeThrough(rearming), response), this.#alwaysBigInt);
+    };
+    const headers = { ...options.headers, Prefer: "heartbeat" };
+    return (await this.exchange("POST", path, { ...options, headers, body: stringify(body), read, report })) as T;
+  }
+
   protected post<T>(report: ErrorHandler, path: string, body: unknown, options: RequestOptions): Promise<T> {
     return this.sendInLoop(report, "POST", path, body, options);
   }
@@ -156,7 +181,7 @@ export class Connection {
   async #send<T>(method: string, path: string, { body, read, report, staysOpen, probe, windowMs = Infinity, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
     checkDurations({ timeoutMs, retryMs });
-    const request = { method, body, headers: this.#headers(options.headers) };
+    const request = { method, body, headers: headersOf(options.headers) };
     if (typeof body === "string") request.headers.set("Content-Type", "application/json");
     if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", encodeHeader("Idempotency-Key", idempotencyKey));
     let end: number | undefined;
@@ -167,7 +192,7 @@ export class Connection {
       const attempt = new Deadline(signal).in(timeoutMs);
       try {
         if (probe && this.#urls.length > 1) await this.#probe(url, probe, attempt.signal);
-        const response = await send(url, path, { ...request, signal: attempt.signal }, alwaysBigInt);
+        const response = await this.#attempt(url, path, { ...request, signal: attempt.signal }, alwaysBigInt);
         const result = await read(response, attempt);
         if (!staysOpen) attempt.abort();
         return result;
@@ -190,7 +215,7 @@ export class Connection {
   async #probe(url: string, path: string, signal: AbortSignal): Promise<void> {
     const attempt = new Deadline(signal).in(this.timeoutMs);
     try {
-      const response = await send(url, path, { headers: this.#headers(), signal: attempt.signal }, false);
+      const response = await this.#attempt(url, path, { headers: new Headers(), signal: attempt.signal }, false);
       await response.text();
     } catch (error) {
       if (!(error instanceof QuorateError) || isTransient(error)) throw error;
@@ -209,10 +234,10 @@ export class Connection {
     const report = reporter(`Watching ${path}`, onError);
     for (let failures = 0; !signal?.aborted; await pause(backOff(failures++), signal)) {
       const [url] = this.#urls;
-      const headers = this.#headers(resume());
+      const headers = headersOf(resume());
       const attempt = new Deadline(signal).in(SILENCE_MS);
       try {
-        const response = await send(url, path, { headers, signal: attempt.signal }, this.#alwaysBigInt);
+        const response = await this.#attempt(url, path, { headers, signal: attempt.signal }, this.#alwaysBigInt);
         if (!response.headers.get("Content-Type")?.includes("text/event-stream")) throw new QuorateError(`${url} did not return an event stream.`);
         let rest = "";
         for await (const text of chunksOf(response.body!.pipeThrough(new TextDecoderStream()))) {
@@ -242,10 +267,18 @@ export class Connection {
     }
   }
 
-  #headers(more?: Record<string, string>) {
-    const given = Object.fromEntries(Object.entries(more ?? {}).filter(([, value]) => value !== undefined));
-    const headers = { ...(this.#token && { Authorization: `Bearer ${this.#token}` }), ...given };
-    return new Headers(Object.entries(headers).map(([name, value]) => [name, encodeHeader(name, value)]));
+  /** Sends a request with the current token, unless it has its own. */
+  async #attempt(url: string, path: string, request: HttpRequest, alwaysBigInt: boolean): Promise<Response> {
+    const token = this.#token;
+    const headers = new Headers(request.headers);
+    const authorization = typeof token === "function" ? await obtain(token, request.signal) : authorizationOf(token);
+    if (authorization && !headers.has("Authorization")) headers.set("Authorization", authorization);
+    try {
+      return await send(url, path, { ...request, headers }, alwaysBigInt);
+    } catch (error) {
+      if (typeof token === "function" && error instanceof QuorateError && error.status === 401) awaitingNewToken.add(error);
+      throw error;
+    }
   }
 
   /** Goes on to the next gateway, or throws where that would not help. */
@@ -254,6 +287,27 @@ export class Connection {
     if (!isTransient(error)) throw error;
     if (this.#urls[0] === url) this.#urls.push(this.#urls.shift()!);
     return error;
+  }
+}
+
+function headersOf(given: Record<string, string> = {}): Headers {
+  const entries = Object.entries(given).filter(([, value]) => value !== undefined);
+  return new Headers(entries.map(([name, value]) => [name, encodeHeader(name, value)]));
+}
+
+const authorizationOf = (token: string | undefined) => token?.trim() && encodeHeader("Authorization", `Bearer ${token.trim()}`);
+
+/** An identity provider has outages too, so a callback that fails or hangs counts as a failed attempt. */
+async function obtain(callback: Exclude<Token, string>, attempt: AbortSignal | undefined): Promise<string | undefined> {
+  const ended = new Deadline(attempt);
+  const timeout = new Promise<never>((_, reject) => onAbort(ended.signal, () => reject(ended.signal.reason)));
+  timeout.catch(() => {});
+  try {
+    return authorizationOf(await Promise.race([callback(), timeout]));
+  } catch (error) {
+    throw new QuorateError(`The token could not be obtained: ${error}`);
+  } finally {
+    ended.abort();
   }
 }
 

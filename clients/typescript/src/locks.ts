@@ -170,7 +170,7 @@ export class Locks extends Loops {
       const waiting = { signal, retryMs: Math.max(this.retryMs, left) };
       let grant: Granted;
       try {
-        grant = await this.longPoll(report, `${prefix}acquire`, request, isFirst ? 0 : left, waiting);
+        grant = await this.waitInLine(report, `${prefix}acquire`, request, isFirst ? 0 : left, waiting);
       } catch (error) {
         // A stale grant went to an attempt whose response was lost, and has ended since.
         if (hasCode(error, "stale_token", "result_unavailable") || (hasCode(error, "lock_held") && now() < end)) continue;

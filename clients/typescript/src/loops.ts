@@ -11,6 +11,8 @@ import { Deadline, onAbort, pause } from "./signals.js";
 export const TTL_MS = 30_000;
 /** Proxies often cut a request after a minute. */
 export const LONGEST_WAIT_MS = 50_000;
+/** The gateway's limit on a wait. */
+const LONGEST_PLACE_MS = 600_000;
 export const OUTAGE_PAUSE_MS = 1_000;
 /** Work that a frozen gateway has received must be claimed at the next one before its lease ends. */
 export const POLL_MS = 2_000;
@@ -30,6 +32,15 @@ export class Loops extends Blobs {
   ): Promise<Answer> {
     const waitMs = Math.ceil(Math.min(Math.max(0, ms), LONGEST_WAIT_MS));
     return this.post(report, path, { ...body, waitMs }, { ...options, timeoutMs: this.timeoutMs + waitMs });
+  }
+
+  /** A wait in a queue, whose place would be lost between two requests. */
+  protected waitInLine<Answer>(
+    report: ErrorHandler, path: string, body: object, ms: number, options: RequestOptions,
+  ): Promise<Answer> {
+    if (ms <= LONGEST_WAIT_MS) return this.longPoll(report, path, body, ms, options);
+    const waitMs = Math.ceil(Math.min(ms, LONGEST_PLACE_MS));
+    return this.postWithHeartbeats(report, path, { ...body, waitMs }, { ...options, timeoutMs: this.timeoutMs + LONGEST_WAIT_MS });
   }
 
   /** Asks for work until the signal is aborted. Yields each response, with the time of its first request. */

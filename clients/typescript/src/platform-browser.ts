@@ -11,6 +11,10 @@ export const httpFetch: typeof node.httpFetch = (address, request) =>
 
 export const defaults: typeof node.defaults = () => ({});
 
+export const readText: typeof node.readText = () => {
+  throw new TypeError("A browser cannot read tokenFile. Pass a function as token.");
+};
+
 export const processName: typeof node.processName = () => "browser";
 
 /** A browser has no uptime, so setting its clock forward counts as sleep. */

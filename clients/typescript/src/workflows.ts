@@ -2,6 +2,7 @@
 import { randomUUID } from "#platform";
 import type * as api from "./api.js";
 import { isTransient, QuorateError, type LoopOptions, type RequestOptions } from "./connection.js";
+import { errorText, PermanentFailureError } from "./failures.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
 import { parse, stringify } from "./json.js";
 import { hold } from "./lease.js";
@@ -19,15 +20,8 @@ const TAKE_AFTER_STOP_MS = 2 * POLL_MS;
 const REPORT_AFTER_STOP_MS = 5_000;
 /** How long work that was not awaited can delay its step's failure, so that the compensation does not overtake it. */
 const UNAWAITED_MS = 5_000;
-const LONGEST_ERROR = 1_000;
-const MOST_CAUSES = 10;
 
-/** Thrown by a handler that has had no effect, when further attempts are useless. */
-export class PermanentFailureError extends Error {
-  override readonly name = "PermanentFailureError";
-}
-
-export interface StartRunOptions extends RequestOptions, Pick<api.StartRunRequest, "id" | "proposals" | "version"> {}
+export interface StartRunOptions extends RequestOptions, Pick<api.StartRunRequest, "id" | "proposals" | "version" | "traceParent"> {}
 
 export interface WorkOptions extends LoopOptions {
   /** How long a task stays with a worker that has died. Default 30,000. */
@@ -66,8 +60,9 @@ const RELEASE: Outcome = { operation: "release" };
 export class Workflows extends Locks {
   /** Starts a run. Repeating `id` with the same input starts no second one. */
   async startRun(workflow: string, input?: unknown, options: StartRunOptions = {}): Promise<api.RunResponse> {
-    const request = requestOptions(options, "id", "proposals", "version");
-    const body: api.StartRunRequest = { id: options.id, input, proposals: options.proposals, version: options.version };
+    const request = requestOptions(options, "id", "proposals", "version", "traceParent");
+    const { id, proposals, version, traceParent } = options;
+    const body: api.StartRunRequest = { id, input, proposals, version, traceParent };
     return this.request("POST", `workflows/${segment(workflow)}/runs`, body, request);
   }
 
@@ -195,35 +190,13 @@ async function runHandler(worker: Worker, task: api.WorkflowTask, interrupted: A
 }
 
 function failure(error: unknown, retry: boolean, hadEffect: boolean): Outcome {
-  // The cut can split a surrogate pair, which the gateway would reject.
-  const text = describe(error).slice(0, LONGEST_ERROR).replace(/\p{Surrogate}/gu, "?");
-  return { operation: "fail", members: { error: text, retry, hadEffect } };
+  return { operation: "fail", members: { error: errorText(error), retry, hadEffect } };
 }
 
 /** The work is done, so another attempt would repeat it and return the same output. */
 function unusableOutput(worker: Worker, error: unknown): Outcome {
   worker.reportFailure(error);
   return failure(error, false, true);
-}
-
-/** The error, followed by its causes. */
-function describe(error: unknown): string {
-  const chain = new Set([error]);
-  const texts: string[] = [];
-  try {
-    for (const each of chain) {
-      const isData = typeof each === "object" && !(each instanceof Error);
-      texts.push(isData ? JSON.stringify(each) : String(each));
-      if (!(each instanceof Error)) continue;
-      const members = each instanceof AggregateError ? each.errors : [];
-      for (const cause of [...members, each.cause]) {
-        if (cause !== undefined && chain.size <= MOST_CAUSES) chain.add(cause);
-      }
-    }
-  } catch {
-    // The description ends before a value that has no text.
-  }
-  return texts.join("; caused by ").trim() || "The handler threw a value that has no text.";
 }
 
 const runPath = (workflow: string, id: string) => `workflows/${segment(workflow)}/runs/${segment(id)}`;

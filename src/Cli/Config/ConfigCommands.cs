@@ -15,7 +15,8 @@ internal static class ConfigCommands
         Arity = ArgumentArity.ZeroOrMore,
     }.AcceptOnlyFromAmong([.. ConfigSection.All.Select(section => section.Name)]);
 
-    public static Command Create() => new("config", "Keeps systems, roles, accounts, views, alert rules and channels in a file.")
+    public static Command Create() => new(
+        "config", "Keeps systems, roles, accounts, views, alert rules, channels, queues and workflows in a file.")
     {
         new Command("export", "Prints the configuration as YAML, or as JSON with -o json. Secrets become ${NAME} references.")
         {

@@ -61,7 +61,8 @@ internal static partial class ConfigExport
             throw new ExitException(Exit.Failed, $"The gateway cannot decrypt the {id}. Check its Cluster:Secret.");
         }
 
-        var body = ConfigSchema.Sorted(gateway.Objects[id]);
+        // Steps are easier to read in the order in which they run.
+        var body = id.Section == ConfigSection.Workflows ? gateway.Objects[id] : ConfigSchema.Sorted(gateway.Objects[id]);
         var brief = Escaped(ConfigSchema.WithoutDefaults(id.Section.Schema, body, gateway.Defaults.GetValueOrDefault(id)));
         if (secret is not null)
         {

@@ -68,6 +68,11 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
 
         var defaults = DefaultsOf(id, given);
         var body = ConfigSchema.Complete(id.Section.Schema, given, defaults);
+        if (id.Section == Workflows)
+        {
+            WorkflowSteps.RemoveDefaults(id.Name, body);
+        }
+
         var after = ConfigSchema.Sorted(body);
         var before = CurrentOf(id);
         var secretField = id.Section.SecretField;
@@ -84,9 +89,9 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
 
         var fields = after.Where(field => !JsonNode.DeepEquals(field.Value, before?[field.Key]))
             .Select(field => new FieldChange(field.Key, ConfigChange.ElementOf(before?[field.Key]), Shown(field.Key))).ToList();
-        if (id.Section == Overrides && before is not null)
+        if (before is not null && (id.Section == Overrides || id.Section == Queues || id.Section == Workflows))
         {
-            // An omitted threshold or delay has no default that could differ from the stored one.
+            // An omitted threshold, delay or limit has no default that could differ from the stored one.
             var removed = before.Where(field => !after.ContainsKey(field.Key));
             fields.AddRange(removed.Select(field => new FieldChange(field.Key, ConfigChange.ElementOf(field.Value), null)));
             foreach (var field in removed)
@@ -185,7 +190,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
             {
                 Deletions.Add(new(id, gateway.Defaults.ContainsKey(id) ? "reset" : "delete", [], null)
                 {
-                    Revision = gateway.RevisionOf(id),
+                    Revision = gateway.EmptyQueues.GetValueOrDefault(id, gateway.RevisionOf(id)),
                 });
             }
         }

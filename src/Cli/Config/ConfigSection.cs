@@ -34,8 +34,15 @@ internal sealed class ConfigSection(string name, string noun, Func<string, strin
         Limit = StoredLimit,
     };
 
+    public static readonly ConfigSection Queues = new("queues", "queue", Routes.Queue) { Area = AccessAreas.Queues };
+
+    public static readonly ConfigSection Workflows = new("workflows", "workflow", Routes.Workflow)
+    {
+        Area = AccessAreas.Workflows,
+    };
+
     /// <summary>A section comes after the section that it refers to.</summary>
-    public static readonly ConfigSection[] All = [Systems, Roles, Accounts, Views, Rules, Overrides, Channels];
+    public static readonly ConfigSection[] All = [Systems, Roles, Accounts, Views, Rules, Overrides, Channels, Queues, Workflows];
 
     public string Name => name;
 
@@ -48,6 +55,9 @@ internal sealed class ConfigSection(string name, string noun, Func<string, strin
 
     /// <summary>The field that names objects of another section.</summary>
     public (string Field, ConfigSection Section)? Reference { get; private init; }
+
+    /// <summary>The area in which a deletion needs the level <c>manage</c>; null if it needs what a write needs.</summary>
+    public string? Area { get; private init; }
 
     /// <summary>The number of objects that a gateway stores at most.</summary>
     public int Limit { get; private init; } = int.MaxValue;

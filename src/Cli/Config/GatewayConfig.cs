@@ -36,6 +36,9 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     /// <summary>The overrides that match no object.</summary>
     public HashSet<ObjectId> Unmatched { get; } = [];
 
+    /// <summary>The queues without a message, each with the revision that a later message would change.</summary>
+    public Dictionary<ObjectId, long> EmptyQueues { get; } = [];
+
     public static async Task<GatewayConfig> ReadAsync(
         QuorateClient client, IReadOnlyList<ConfigSection> sections, CancellationToken stop)
     {
@@ -53,6 +56,8 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         await config.ReadAsync(sections.Contains(Systems) ? [Views] : sections, config.ReadViewsAsync, Views);
         await config.ReadAsync(sections, config.ReadRulesAsync, Rules, Overrides);
         await config.ReadAsync(sections, config.ReadChannelsAsync, Channels);
+        await config.ReadAsync(sections, config.ReadQueuesAsync, Queues);
+        await config.ReadAsync(sections, config.ReadWorkflowsAsync, Workflows);
         return config;
     }
 
@@ -201,6 +206,33 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
             {
                 Unmatched.Add(id);
             }
+        }
+    }
+
+    private async Task ReadQueuesAsync()
+    {
+        var queues = await Answers.AllAsync(
+            cursor => client.ListQueuesAsync(limit: Answers.PageSize, cursor: cursor, cancellation: stop));
+        foreach (var queue in queues)
+        {
+            var id = new ObjectId(Queues, queue.Name);
+            Add(id, queue.Configuration, queue.Revision);
+            if (queue is { Ready: 0, Delayed: 0, InFlight: 0, Dead: 0, ContentRevision: { } revision })
+            {
+                EmptyQueues[id] = revision;
+            }
+        }
+    }
+
+    private async Task ReadWorkflowsAsync()
+    {
+        var workflows = await Answers.AllAsync(
+            cursor => client.ListWorkflowsAsync(limit: Answers.PageSize, cursor: cursor, cancellation: stop));
+        foreach (var workflow in workflows)
+        {
+            var id = new ObjectId(Workflows, workflow.Name);
+            Add(id, workflow, workflow.Revision);
+            WorkflowSteps.RemoveDefaults(workflow.Name, Objects[id]);
         }
     }
 

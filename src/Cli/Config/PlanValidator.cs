@@ -173,9 +173,19 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
         }
     }
 
-    /// <summary>Deleting an object needs the same permissions as writing it again.</summary>
+    /// <summary>Deleting most objects needs the same permissions as writing them again.</summary>
     private async Task CheckMayDeleteAsync(ObjectId id)
     {
+        if (id.Section.Area is { } area)
+        {
+            if (!plan.Gateway.Caller.Grants.Any(grant => grant.Allows(area, AccessLevels.Manage, id.Name)))
+            {
+                _errors.Add(id, null, $"--prune cannot delete this {id.Section.Noun}. That requires {area}:manage.", Exit.Denied);
+            }
+
+            return;
+        }
+
         try
         {
             await plan.DryRunAsync(id, plan.Gateway.Objects[id], connects: true);

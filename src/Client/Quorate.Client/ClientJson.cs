@@ -11,6 +11,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(AcquirePermitsResponse)), JsonSerializable(typeof(AddMemberRequest)), JsonSerializable(typeof(AddToCounterRequest))]
 [JsonSerializable(typeof(AlertPreview)), JsonSerializable(typeof(Page<AlertMetricView>)), JsonSerializable(typeof(PutAlertChannelRequest))]
 [JsonSerializable(typeof(UpdateAlertRuleRequest))]
+[JsonSerializable(typeof(DeadLetterErrors)), JsonSerializable(typeof(PauseQueueResponse))]
 [JsonSerializable(typeof(PutAlertOverrideRequest)), JsonSerializable(typeof(AlertOverrideChange))]
 [JsonSerializable(typeof(Page<IncidentView>)), JsonSerializable(typeof(IncidentDetails)), JsonSerializable(typeof(IncidentTimeline))]
 [JsonSerializable(typeof(AddIncidentNoteRequest)), JsonSerializable(typeof(OpenIncidentsView))]

@@ -19,7 +19,12 @@ internal sealed class ErrorReporter(string activity, Action<Exception>? callback
         Report(error, error is QuorateException or SyncBackendException or HttpRequestException or TimeoutException);
 
     /// <summary>A handler's exception is never an outage: it is logged each time, with its causes.</summary>
-    public void ReportFromHandler(Exception error) => Report(error, isOutage: false);
+    /// <param name="work">What has failed, if that is more specific than the loop's activity.</param>
+    public void ReportFromHandler(Exception error, string? work = null) =>
+        new ErrorReporter(work ?? activity, callback, logger).Report(error, isOutage: false);
+
+    /// <summary>Adds properties to all that the application logs until the scope is disposed.</summary>
+    public IDisposable? BeginScope(params KeyValuePair<string, object?>[] properties) => logger?.BeginScope(properties);
 
     /// <summary>Calls every handler of an event, also after one has thrown.</summary>
     public void Raise<T>(Action<T>? handlers, T value)

@@ -10,7 +10,8 @@ internal static class Outages
 
     /// <summary>Whether asking again can help.</summary>
     public static bool IsTransient(Exception error) =>
-        error is HttpRequestException or IOException or OperationCanceledException or QuorateException { Problem.Status: 424 or 429 or >= 500 };
+        error is HttpRequestException or IOException or OperationCanceledException
+            or QuorateException { Problem.Status: 424 or 429 or >= 500 } or QuorateException { AwaitsNewToken: true };
 
     /// <summary>Asks until there is an answer, with pauses that grow from 50 ms to 3 s. Only for what may be asked twice.</summary>
     public static async Task<T> OutlastAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellation, Action<Exception>? failed = null)

@@ -27,13 +27,32 @@ public sealed partial class QuorateClient
     /// <exception cref="QuorateException"><c>queue_full</c> when the queue rejects what does not fit; nothing was enqueued.</exception>
     public Task<EnqueueResponse> EnqueueAsync(
         string name, IReadOnlyList<NewQueueMessage> messages, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<EnqueueResponse>(Request(HttpMethod.Post, $"{Routes.Queue(name)}/messages", new EnqueueRequest([.. messages.Select(QueueConsumer.Traced)]), reason), cancellation);
+        SendAsync<EnqueueResponse>(Request(HttpMethod.Post, $"{Routes.Queue(name)}/messages", new EnqueueRequest([.. messages.Select(WorkSpans.Traced)]), reason), cancellation);
 
     /// <param name="state">One of <see cref="MessageStates"/>.</param>
     public Task<Page<QueueMessageView>> BrowseQueueAsync(
         string name, string state, int? limit = null, string? cursor = null, CancellationToken cancellation = default) =>
         GetAsync<Page<QueueMessageView>>(
             WithQuery($"{Routes.Queue(name)}/messages", ("state", state), ("limit", Text(limit)), ("cursor", cursor)), cancellation);
+
+    /// <summary>The dead letters, grouped by their errors.</summary>
+    public Task<DeadLetterErrors> GetDeadLetterErrorsAsync(string name, CancellationToken cancellation = default) =>
+        GetAsync<DeadLetterErrors>($"{Routes.Queue(name)}/errors", cancellation);
+
+    /// <param name="errorGroup">A <see cref="DeadLetterGroup.Id"/>.</param>
+    public Task<Page<QueueMessageView>> BrowseDeadLettersAsync(
+        string name, string errorGroup, int? limit = null, string? cursor = null, CancellationToken cancellation = default)
+    {
+        var route = WithQuery($"{Routes.Queue(name)}/messages", ("state", MessageStates.Dead), ("errorGroup", errorGroup));
+        return ListAsync<QueueMessageView>(route, null, limit, cursor, cancellation);
+    }
+
+    /// <summary>Pauses deliveries. Producers can still enqueue, and consumers can settle what they hold.</summary>
+    public Task<PauseQueueResponse> PauseQueueAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<PauseQueueResponse>(Request(HttpMethod.Post, $"{Routes.Queue(name)}/pause", reason: reason), cancellation);
+
+    public Task<PauseQueueResponse> ResumeQueueAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<PauseQueueResponse>(Request(HttpMethod.Post, $"{Routes.Queue(name)}/resume", reason: reason), cancellation);
 
     /// <summary>A message with its whole body; it is not consumed.</summary>
     /// <param name="state">One of <see cref="MessageStates"/>.</param>

@@ -62,9 +62,13 @@ public sealed partial class QuorateClient
         return ListAsync<RunSummary>(path, null, limit, cursor, cancellation, search, sort, offset);
     }
 
+    /// <summary>Starts a run. Its tasks continue the current trace.</summary>
     /// <exception cref="QuorateException"><c>workflow_not_found</c>, or <c>run_conflict</c> when the id was started with another input.</exception>
-    public Task<RunResponse> StartRunAsync(string workflow, StartRunRequest request, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<RunResponse>(Request(HttpMethod.Post, $"{Routes.Workflow(workflow)}/runs", request, reason), cancellation);
+    public Task<RunResponse> StartRunAsync(string workflow, StartRunRequest request, string? reason = null, CancellationToken cancellation = default)
+    {
+        request = request with { TraceParent = request.TraceParent ?? WorkSpans.CurrentParent };
+        return SendAsync<RunResponse>(Request(HttpMethod.Post, $"{Routes.Workflow(workflow)}/runs", request, reason), cancellation);
+    }
 
     /// <param name="waitMs">How long to wait for its end, or for a revision beyond <paramref name="after"/>: 0 to 600,000.</param>
     /// <exception cref="QuorateException"><c>workflow_not_found</c>.</exception>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
@@ -29,7 +28,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     internal bool IsFenced => _fence is not null;
 
     /// <summary>Receives the errors of background loops that have no callback. Dependency injection sets it.</summary>
-    internal ILogger? Logger { get; init; }
+    internal ILogger? Logger { get; private set; }
 
     /// <summary>
     /// A client whose writes happen only while the lock is held, or the election is led, with the token: each is checked in
@@ -53,6 +52,8 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     /// Without one, a client from dependency injection logs them, and any other client writes them to standard error.
     /// </remarks>
     public QuorateClient WithErrorHandler(Action<Exception> onError) => Copy(copy => copy._onError = onError);
+
+    internal QuorateClient WithLogger(ILogger? logger) => Copy(copy => copy.Logger = logger);
 
     /// <param name="callback">Takes precedence over the client's callback.</param>
     internal ErrorReporter ReporterFor(string activity, Action<Exception>? callback = null) =>
@@ -124,11 +125,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 
     private async Task<HttpResponseMessage> AnswerAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        if (accessToken is not null)
-        {
-            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", accessToken);
-        }
-
+        Authorize(request, await TokenAsync(cancellation));
         if (_fence is { } fence && request.Method != HttpMethod.Get)
         {
             request.Headers.TryAddWithoutValidation(Headers.Fencing, fence.ToString());
@@ -166,7 +163,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
         }
 
         var (method, hadToken) = (request.Method, (request.Headers.Authorization ?? http.DefaultRequestHeaders.Authorization) is not null);
-        var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+        var response = await SendAuthorizedAsync(request, cancellation);
         if (Redirects.ErrorOf(response, method, hadToken) is { } redirected)
         {
             response.Dispose();
@@ -185,7 +182,10 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 
         using (response)
         {
-            throw new QuorateException(response.IsSuccessStatusCode ? await ReadApprovalAsync(response, cancellation) : await ReadProblemAsync(response, cancellation));
+            throw new QuorateException(response.IsSuccessStatusCode ? await ReadApprovalAsync(response, cancellation) : await ReadProblemAsync(response, cancellation))
+            {
+                AwaitsNewToken = _tokens is not null && response.StatusCode == HttpStatusCode.Unauthorized,
+            };
         }
     }
 

@@ -11,18 +11,31 @@ public sealed class QuorateConnection
 
     public string? Token { get; }
 
-    /// <param name="text">As in <c>https://a:5080,https://b:5080;token=…</c>. The token may be left out.</param>
+    /// <summary>See <see cref="QuorateOptions.TokenFile"/>.</summary>
+    public string? TokenFile { get; private init; }
+
+    /// <param name="text">As in <c>https://a:5080,https://b:5080;token=…</c>. The token may be left out, or given as <c>tokenFile=…</c>.</param>
     /// <exception cref="FormatException">Says what is wrong, and never repeats the text: it may hold a secret.</exception>
     public static QuorateConnection Parse(string text)
     {
         const StringSplitOptions Tidy = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
         const string TokenIs = "token=";
-        if (text.Split(';', Tidy) is not [var first, .. { Length: <= 1 } rest] || first.Split(',', Tidy) is not [_, ..] addresses || !rest.All(part => part.StartsWith(TokenIs, StringComparison.OrdinalIgnoreCase)))
+        const string FileIs = "tokenFile=";
+        if (text.Split(';', Tidy) is not [var first, .. { Length: <= 1 } rest] || first.Split(',', Tidy) is not [_, ..] addresses
+            || !rest.All(part => ValueOf(part, TokenIs) is not null || ValueOf(part, FileIs) is [_, ..]))
         {
-            throw new FormatException("A Quorate connection string has the form https://a:5080,https://b:5080;token=…. The token is optional.");
+            throw new FormatException("A Quorate connection string has the form https://a:5080,https://b:5080;token=…. The token is optional, "
+                + "and tokenFile=… can take its place.");
         }
 
-        return new([.. addresses.Select(Gateway)], rest is [{ Length: > 6 } token] ? token[TokenIs.Length..] : null);
+        var credential = rest.FirstOrDefault("");
+        return new([.. addresses.Select(Gateway)], ValueOf(credential, TokenIs) is [_, ..] token ? token : null)
+        {
+            TokenFile = ValueOf(credential, FileIs),
+        };
+
+        static string? ValueOf(string part, string key) =>
+            part.StartsWith(key, StringComparison.OrdinalIgnoreCase) ? part[key.Length..] : null;
 
         static Uri Gateway(string address, int place) => Uri.TryCreate(address, UriKind.Absolute, out var url)
             && url is { Scheme: "http" or "https", Query: "", UserInfo: "" } && Routes.BasePathOf(url) == url.AbsolutePath.TrimEnd('/')

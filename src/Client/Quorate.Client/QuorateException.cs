@@ -14,6 +14,9 @@ public sealed class QuorateException(Problem problem) : Exception(Describe(probl
     /// <summary>One of <see cref="ErrorCodes"/>, <see cref="ApprovalNeeded"/> or <see cref="Redirected"/>.</summary>
     public string Code => Problem.Code;
 
+    /// <summary>The gateway has rejected a token that the client renews, so a later attempt can succeed.</summary>
+    internal bool AwaitsNewToken { get; init; }
+
     /// <summary>A problem that no gateway has described, and so none has in its log.</summary>
     internal static Problem ProblemOf(int status, string title, string detail, string code) =>
         new(Type: "about:blank", title, status, detail, code, Field: null, TraceId: "");

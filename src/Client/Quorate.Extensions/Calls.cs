@@ -72,9 +72,20 @@ internal static class Calls
     {
         while (!stop.IsCancellationRequested)
         {
+            using var rejected = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var watching = client.WithErrorHandler(error =>
+            {
+                errors.Report(error);
+
+                // The snapshot of the next watch shows the handler that the token works again.
+                if (error is QuorateException { AwaitsNewToken: true })
+                {
+                    rejected.Cancel();
+                }
+            });
             try
             {
-                await foreach (var message in client.WithErrorHandler(errors.Report).WatchAsync(route, stop))
+                await foreach (var message in watching.WatchAsync(route, rejected.Token))
                 {
                     await handle(message);
                 }
@@ -82,6 +93,10 @@ internal static class Calls
             catch (Exception) when (stop.IsCancellationRequested)
             {
                 return;
+            }
+            catch (OperationCanceledException) when (rejected.IsCancellationRequested)
+            {
+                await Task.Delay(Pause, stop);
             }
             catch (Exception error)
             {

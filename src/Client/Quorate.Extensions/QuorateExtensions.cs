@@ -46,8 +46,10 @@ public static class QuorateExtensions
 
     /// <summary>Registers <see cref="IDistributedLockProvider"/>.</summary>
     /// <param name="ttl">See <see cref="LockOptions.Ttl"/>.</param>
-    public static IServiceCollection AddQuorateLocks(this IServiceCollection services, TimeSpan? ttl = null) =>
-        services.AddSingleton<IDistributedLockProvider>(provider => new QuorateLockProvider(ClientOf(provider), ttl));
+    /// <param name="maxHold">See <see cref="LockOptions.MaxHold"/>.</param>
+    public static IServiceCollection AddQuorateLocks(
+        this IServiceCollection services, TimeSpan? ttl = null, TimeSpan? maxHold = null) =>
+        services.AddSingleton<IDistributedLockProvider>(provider => new QuorateLockProvider(ClientOf(provider), ttl, maxHold));
 
     /// <summary>Registers <see cref="IDistributedCache"/>.</summary>
     /// <param name="prefix">Put before every key, to keep applications apart.</param>
@@ -73,12 +75,13 @@ public static class QuorateExtensions
         return builder;
     }
 
-    /// <summary>Healthy while one of the gateways answers and has a quorum.</summary>
+    /// <summary>Healthy while one of the gateways answers and has a quorum. Degraded while settings cannot be loaded.</summary>
     /// <param name="timeout">Default 5 s.</param>
     public static IHealthChecksBuilder AddQuorate(this IHealthChecksBuilder builder, string name = "quorate", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null, TimeSpan? timeout = null) =>
-        builder.Add(new HealthCheckRegistration(name, provider => new QuorateHealthCheck(ClientOf(provider), timeout ?? TimeSpan.FromSeconds(5)), failureStatus, tags));
+        builder.Add(new HealthCheckRegistration(name, provider => new QuorateHealthCheck(
+            ClientOf(provider), provider.GetService<IConfiguration>(), timeout ?? TimeSpan.FromSeconds(5)), failureStatus, tags));
 
-    private static QuorateClient ClientOf(IServiceProvider provider) =>
+    internal static QuorateClient ClientOf(IServiceProvider provider) =>
         provider.GetService<QuorateClient>()
         ?? throw new InvalidOperationException("No Quorate connection is configured. Call services.AddQuorate(\"http://localhost:5080\").");
 }

@@ -1,8 +1,9 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Quorate.Extensions;
 
-internal sealed class QuorateHealthCheck(QuorateClient client, TimeSpan timeout) : IHealthCheck
+internal sealed class QuorateHealthCheck(QuorateClient client, IConfiguration? configuration, TimeSpan timeout) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
@@ -19,6 +20,12 @@ internal sealed class QuorateHealthCheck(QuorateClient client, TimeSpan timeout)
     private async Task<HealthCheckResult> AskAsync(CancellationToken cancellation)
     {
         await client.RequireReadyAsync(cancellation);
+        var failures = KeyConfigurationProvider.Within(configuration).Select(settings => settings.Failure).OfType<string>().ToList();
+        if (failures.Count > 0)
+        {
+            return HealthCheckResult.Degraded(string.Join(' ', failures));
+        }
+
         return HealthCheckResult.Healthy("A gateway responds, and a quorum confirms the leader.");
     }
 }

@@ -13,9 +13,12 @@ public sealed class QuorateLockProvider : IDistributedLockProvider
     private readonly LockOptions _options;
 
     /// <param name="ttl">See <see cref="LockOptions.Ttl"/>.</param>
-    public QuorateLockProvider(QuorateClient client, TimeSpan? ttl = null)
+    /// <param name="maxHold">See <see cref="LockOptions.MaxHold"/>.</param>
+    public QuorateLockProvider(QuorateClient client, TimeSpan? ttl = null, TimeSpan? maxHold = null)
     {
-        (_locks, _options) = (client.Locks, ttl is { } given ? new LockOptions { Ttl = given } : new LockOptions());
+        var options = new LockOptions { MaxHold = maxHold };
+        _locks = client.Locks;
+        _options = options with { Ttl = ttl ?? options.Ttl };
         _options.Validate();
     }
 

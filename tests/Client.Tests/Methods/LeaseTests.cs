@@ -121,6 +121,6 @@ public sealed class LeaseTests(MethodGateway shared) : MethodTestBase(shared)
         await elector.DisposeAsync();
 
         await Eventually.HoldsAsync(async () => (await Client.GetElectionAsync(Name)).Leader is null);
-        Assert.Equal(term.Fence.Token, Assert.Single((await Client.GetElectionAsync(Name)).Past).FencingToken);
+        Assert.Equal(term.Fence.Token, Assert.Single((await Client.GetElectionAsync(Name)).Terms).FencingToken);
     }
 }

@@ -25,7 +25,7 @@ public sealed class ConditionCommandTests(CommandGateway fixture) : CommandTestB
         async Task BuryAsync()
         {
             await OutputOfAsync("queue send if/dead 1");
-            (await RunAsync("queue consume if/dead --count 1 --exec false")).Failed(1, "was returned to the queue");
+            (await RunAsync("queue consume if/dead --count 1 --exec false")).Failed(1, "has failed");
         }
     }
 

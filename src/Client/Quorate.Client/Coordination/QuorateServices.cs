@@ -17,6 +17,9 @@ public static class QuorateServices
     private const string Gateway = "Quorate.Gateway.InProcessGateway, Quorate.Gateway";
     private const string Server = "Quorate.Server.InProcessServer, Quorate.Server";
 
+    /// <summary>Whether the application references the server, as a test does.</summary>
+    internal static bool CanRunInMemory => Type.GetType(Server) is not null;
+
     /// <summary>For gateways that run elsewhere.</summary>
     /// <param name="connection">See <see cref="QuorateConnection.Parse"/>.</param>
     /// <exception cref="FormatException">It is none.</exception>
@@ -36,7 +39,7 @@ public static class QuorateServices
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<QuorateOptions>, Validation>());
         services.AddOptions<QuorateOptions>().Configure(configure).ValidateOnStart();
         return services.AddOver(
-            provider => Connection(provider).CreateHttpClient(Options(provider)), provider => Options(provider).EffectiveToken);
+            provider => Connection(provider).CreateHttpClient(Options(provider)), (provider, http) => Options(provider).CreateClient(http));
 
         static QuorateOptions Options(IServiceProvider provider) => provider.GetRequiredService<IOptions<QuorateOptions>>().Value;
         static QuorateConnection Connection(IServiceProvider provider) => QuorateConnection.Parse(Options(provider).Connection!);
@@ -49,7 +52,10 @@ public static class QuorateServices
     {
         var open = (Type.GetType(Gateway) ?? Type.GetType(Server))?.GetMethod("OpenInMemory")!.CreateDelegate<Func<string?, ILoggerFactory, HttpClient>>()
             ?? throw new InvalidOperationException("To run Quorate in memory, reference Quorate.Server or Quorate.Gateway from the test project.");
-        return services.RemoveAll<IValidateOptions<QuorateOptions>>().AddOver(provider => open(cluster, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
+
+        // By name, because this package knows neither hosts nor the providers of configuration.
+        Type.GetType("Quorate.Extensions.InMemoryConfiguration, Quorate.Extensions")?.GetMethod("Announce")!.Invoke(null, [services]);
+        return services.RemoveAll<IValidateOptions<QuorateOptions>>().AddOver(provider => open(cluster, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance));
     }
 
     /// <summary>
@@ -74,7 +80,7 @@ public static class QuorateServices
         var open = (Type.GetType(Gateway) ?? Type.GetType(Server))?.GetMethod("Open")!.CreateDelegate<Func<IConfiguration, ILoggerFactory, HttpClient>>()
             ?? throw new InvalidOperationException(
                 $"To run Quorate in this process, reference Quorate.Server or Quorate.Gateway. To connect to a gateway, set {Deployment.GatewayKey}.");
-        return services.AddOver(provider => open(configuration, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
+        return services.AddOver(provider => open(configuration, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance));
     }
 
     /// <summary>Where Quorate.Extensions is referenced, its rate limit policies must not make a global limiter count a request twice.</summary>
@@ -88,12 +94,15 @@ public static class QuorateServices
         return services;
     }
 
-    private static IServiceCollection AddOver(this IServiceCollection services, Func<IServiceProvider, HttpClient> connect, Func<IServiceProvider, string?>? token) => services
+    private static IServiceCollection AddOver(this IServiceCollection services, Func<IServiceProvider, HttpClient> connect,
+        Func<IServiceProvider, HttpClient, QuorateClient>? create = null) => services
         .AddGlobalLimiterSetup()
         .AddKeyedSingleton(nameof(Quorate), (provider, _) => connect(provider))
-        .AddSingleton(provider => new QuorateClient(provider.GetRequiredKeyedService<HttpClient>(nameof(Quorate)), token?.Invoke(provider))
+        .AddSingleton(provider =>
         {
-            Logger = provider.GetService<ILoggerFactory>()?.CreateLogger(QuorateTelemetry.Name),
+            var http = provider.GetRequiredKeyedService<HttpClient>(nameof(Quorate));
+            var client = create?.Invoke(provider, http) ?? new QuorateClient(http);
+            return client.WithLogger(provider.GetService<ILoggerFactory>()?.CreateLogger(QuorateTelemetry.Name));
         })
         .AddSingleton<IConsensusEngine, ConsensusEngine>()
         .AddSingleton<INodeManager, NodeManager>()

@@ -89,7 +89,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
         {
             using var http = new HttpClient(new SocketsHttpHandler { ConnectCallback = Dialer.ConnectAsync });
             http.BaseAddress = gateway;
-            var client = new QuorateClient(http, options.AccessToken()).In(region);
+            var client = new QuorateClient(http, await options.TokenAsync(cancellation)).In(region);
             return await client.ListKeysAsync(prefix, Answers.PageSize, cursor, cancellation: cancellation);
         }
     }
@@ -210,7 +210,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
             .WithUrl(Routes.At(gateway, hub), ways, http =>
             {
                 http.SkipNegotiation = !negotiates;
-                http.AccessTokenProvider = () => Task.FromResult(options.AccessToken());
+                http.AccessTokenProvider = () => options.TokenAsync(CancellationToken.None).AsTask();
                 LocalhostTransports.Configure(http, gateway);
             })
             .AddJsonProtocol(json => json.PayloadSerializerOptions = ClientJson.Contract)

@@ -11,6 +11,9 @@ public sealed class LiveFeedOptions
     /// <summary>Bearer token, asked for at each attempt; null sends none.</summary>
     public Func<string?> AccessToken { get; init; } = () => null;
 
+    /// <summary>Takes the place of <see cref="AccessToken"/>.</summary>
+    internal TokenProvider? Tokens { get; init; }
+
     /// <summary>How long one attempt to connect may take. Default 5 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
@@ -34,6 +37,8 @@ public sealed class LiveFeedOptions
         get;
         init => field = NotNegative(value, nameof(MaxHolders));
     }
+
+    internal ValueTask<string?> TokenAsync(CancellationToken cancellation) => Tokens?.Invoke(cancellation) ?? new(AccessToken());
 
     private static int? NotNegative(int? value, string name)
     {

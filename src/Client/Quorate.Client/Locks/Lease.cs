@@ -32,6 +32,7 @@ public abstract partial class Lease : IAsyncDisposable
 
     private State _state = State.Held;
     private long _deadline;
+    private readonly long _heldSince;
     private ITimer? _timer;
     private CancellationTokenRegistration[] _outerLosses = [];
     private Task _renewing = Task.CompletedTask;
@@ -59,6 +60,17 @@ public abstract partial class Lease : IAsyncDisposable
     /// <summary>The leases that it is nested in. It is lost with any of them, but outlives their release.</summary>
     internal Lease[] Enclosing { get; init; } = [];
 
+    /// <inheritdoc cref="LockOptions.MaxHold"/>
+    internal TimeSpan? MaxHold
+    {
+        get;
+        init
+        {
+            field = value;
+            _heldSince = _clock.GetTimestamp();
+        }
+    }
+
     /// <summary>Reads the clock. False after a release in time.</summary>
     internal bool IsLost => !IsHeld && _lost.IsCancellationRequested;
 
@@ -72,7 +84,9 @@ public abstract partial class Lease : IAsyncDisposable
         {
             lock (_gate)
             {
-                if (_state == State.Held && (_clock.GetTimestamp() >= _deadline || Enclosing.Any(each => each.IsLost)))
+                var now = _clock.GetTimestamp();
+                var hasEnded = now >= _deadline || _clock.GetElapsedTime(_heldSince, now) >= MaxHold;
+                if (_state == State.Held && (hasEnded || Enclosing.Any(each => each.IsLost)))
                 {
                     Lose();
                 }

@@ -42,7 +42,11 @@ public sealed class LockClient
             Take: options.Take);
         var sentAt = _clock.GetTimestamp();
         var granted = await GrantedAsync(cancel => _client.AcquireLockAsync(name, request, cancel), name, cancellation);
-        var handle = new LockHandle(_client, _clock, granted, options, sentAt) { Enclosing = Enclosing };
+        var handle = new LockHandle(_client, _clock, granted, options, sentAt)
+        {
+            Enclosing = Enclosing,
+            MaxHold = options.MaxHold,
+        };
         handle.Locks = NestedIn(handle, owner);
         claim.Handle = handle;
         await StartedAsync(handle, cancellation);
@@ -84,7 +88,11 @@ public sealed class LockClient
             parts, owner.Name, (long)options.Ttl.TotalMilliseconds, (long)wait.TotalMilliseconds);
         var sentAt = _clock.GetTimestamp();
         var granted = await GrantedAsync(cancel => _client.AcquireLocksAsync(request, cancel), names, cancellation);
-        var handle = new LockSetHandle(_client, _clock, granted, options, sentAt) { Enclosing = Enclosing };
+        var handle = new LockSetHandle(_client, _clock, granted, options, sentAt)
+        {
+            Enclosing = Enclosing,
+            MaxHold = options.MaxHold,
+        };
         handle.Locks = NestedIn(handle, owner);
         claim.Handle = handle;
         return await StartedAsync(handle, cancellation);

@@ -32,6 +32,12 @@ public sealed record LockOptions
     /// </summary>
     public TimeSpan? DriftMargin { get; init; }
 
+    /// <summary>
+    /// After this time the handle counts as lost and is no longer renewed, so that a forgotten handle cannot keep its lock.
+    /// Null (default): no limit.
+    /// </summary>
+    public TimeSpan? MaxHold { get; init; }
+
     /// <summary>How long a single lock stays held after its grant, even if the handle is disposed or the process dies.</summary>
     internal TimeSpan AtLeast { get; init; }
 
@@ -42,5 +48,6 @@ public sealed record LockOptions
     {
         Timing.Validate();
         ArgumentOutOfRangeException.ThrowIfLessThan(Wait, TimeSpan.Zero, nameof(Wait));
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(MaxHold ?? Ttl, TimeSpan.Zero, nameof(MaxHold));
     }
 }

@@ -5,7 +5,7 @@ namespace Quorate.Client;
 
 /// <summary>Messages as events of the cluster. A lost connection is opened again and goes on where it ended, as far back as events are kept.</summary>
 internal sealed class ClusterSubscription(
-    IReadOnlyList<Uri> gateways, string? token, string topic, long after, long? cluster) : ISyncSubscription
+    IReadOnlyList<Uri> gateways, TokenProvider tokens, string topic, long after, long? cluster) : ISyncSubscription
 {
     private readonly CancellationTokenSource _left = new();
     private readonly DateTimeOffset _subscribedAt = DateTimeOffset.UtcNow;
@@ -25,7 +25,7 @@ internal sealed class ClusterSubscription(
 
         // The feed requests the address once for each attempt, so every failure leads to the next gateway.
         var attempts = 0;
-        var feed = new LiveFeed(new LiveFeedOptions { GatewayUrl = () => gateways[attempts++ % gateways.Count], AccessToken = () => token })
+        var feed = new LiveFeed(new LiveFeedOptions { GatewayUrl = () => gateways[attempts++ % gateways.Count], Tokens = tokens })
         {
             Errors = Errors,
         };

@@ -11,7 +11,6 @@ public sealed class ClusterSyncBackend : ISyncBackend
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(5);
 
     private readonly IReadOnlyList<Uri> _gateways;
-    private readonly string? _token;
     private readonly TimeSpan _timeout;
     private readonly HttpClient _http;
     private readonly QuorateClient _client;
@@ -24,17 +23,17 @@ public sealed class ClusterSyncBackend : ISyncBackend
                 BaseAddress = options.GatewayUrl,
                 Timeout = Timeout.InfiniteTimeSpan,
             },
-            [options.GatewayUrl], options.AccessToken, options.Timeout)
+            [options.GatewayUrl], http => new(http, options.AccessToken), options.Timeout)
     {
     }
 
-    private ClusterSyncBackend(HttpClient http, IReadOnlyList<Uri> gateways, string? token, TimeSpan timeout)
+    private ClusterSyncBackend(
+        HttpClient http, IReadOnlyList<Uri> gateways, Func<HttpClient, QuorateClient> create, TimeSpan timeout)
     {
         _http = http;
         _gateways = gateways;
-        _token = token;
         _timeout = timeout;
-        _client = new QuorateClient(http, token);
+        _client = create(http);
     }
 
     public string Name => StateBackends.Cluster;
@@ -58,7 +57,7 @@ public sealed class ClusterSyncBackend : ISyncBackend
         // The limit leaves the retries time to end, so that the caller gets their error and not a timeout.
         var parsed = QuorateConnection.Parse(options.Connection!);
         var timeout = options.RetryFor + (parsed.Gateways.Count * AttemptTimeout);
-        return new ClusterSyncBackend(parsed.CreateHttpClient(options), parsed.Gateways, options.EffectiveToken, timeout);
+        return new ClusterSyncBackend(parsed.CreateHttpClient(options), parsed.Gateways, options.CreateClient, timeout);
     }
 
     public Task<SyncValue?> GetAsync(string key, CancellationToken cancellation = default) => AskAsync(
@@ -83,7 +82,7 @@ public sealed class ClusterSyncBackend : ISyncBackend
     {
         // Events are numbered and kept for a while: reading on from the newest one misses none, however long connecting takes.
         var statistics = await AskAsync(_client.GetEventStatisticsAsync, refusal: null, cancellation);
-        return new ClusterSubscription(_gateways, _token, topic, statistics!.LastId, statistics.Cluster);
+        return new ClusterSubscription(_gateways, _client.TokenAsync, topic, statistics!.LastId, statistics.Cluster);
     }
 
     /// <remarks>Each request has an owner of its own, because the cluster's locks are reentrant by owner.</remarks>

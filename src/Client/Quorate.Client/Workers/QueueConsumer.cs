@@ -2,53 +2,81 @@ using System.Diagnostics;
 
 namespace Quorate.Client;
 
+/// <summary>A message while its handler runs.</summary>
+/// <param name="Overdue">Cancelled at the handler's time limit.</param>
+internal sealed record Delivery(DeliveredMessage Message, Lease Lease, TimeSpan Visibility, CancellationToken Overdue);
+
 /// <summary>Takes messages, keeps them invisible to others while a handler works, and settles them.</summary>
 public static class QueueConsumer
 {
-    private const int MaxHeaders = 32;
+    private static readonly TimeSpan UsualTimeLimit = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan ShortestLease = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Handles a queue's messages until <paramref name="stop"/>, over any outage, each within the trace in which it was sent.</summary>
     /// <param name="handler">
-    /// When it returns the message is acked. When it throws the message comes again after 1, 2, 4 … 64 seconds, until the queue counts it as dead. Its token is cancelled on a stop, which gives the
-    /// message back at once and uncounted, and when the message may have gone to somebody else. See also <see cref="WorkerOptions.FinishOnStop"/>.
+    /// When it returns, the message is acked. When it throws, the message keeps the error, and is delivered again after the
+    /// queue's retry delay. A <see cref="PermanentFailureException"/> makes it a dead letter. The token is cancelled at
+    /// <see cref="WorkerOptions.TimeLimit"/>, when the lease is lost, and on a stop, which returns the message uncounted.
     /// </param>
     /// <exception cref="QuorateException">There is no such queue, or the caller may not take from it.</exception>
     public static Task ConsumeAsync(this QuorateClient client, string queue, Func<DeliveredMessage, CancellationToken, Task> handler, WorkerOptions? options = null, CancellationToken stop = default) =>
-        client.ConsumeAsync(queue, (message, _, cancel) => handler(message, cancel), options ?? new(), stop);
+        client.ConsumeDeliveriesAsync(queue, (delivery, cancel) => handler(delivery.Message, cancel), options ?? new(), stop);
 
     /// <param name="settled">Called after each message. A stop from there leaves its failure counted.</param>
-    internal static Task ConsumeAsync(
-        this QuorateClient client, string queue, Func<DeliveredMessage, Lease, CancellationToken, Task> handler, WorkerOptions options, CancellationToken stop, Action? settled = null)
+    /// <param name="describe">The error that a message keeps. Default: the exception's type, message and causes.</param>
+    internal static Task ConsumeDeliveriesAsync(
+        this QuorateClient client, string queue, Func<Delivery, CancellationToken, Task> handler, WorkerOptions options,
+        CancellationToken stop, Action? settled = null, Func<Exception, string>? describe = null)
     {
         var errors = client.ReporterFor($"Consuming '{queue}'", options.OnError);
+        var request = new DequeueRequest(Max: 1, (long?)options.Lease?.TotalMilliseconds, WorkerOptions.PollMs, options.Name);
         return options.RunAsync(TakeAsync, errors, stop);
 
         async Task TakeAsync(CancellationToken cancel)
         {
             var sentAt = BootClock.Instance.GetTimestamp();
-            var request = new DequeueRequest(Max: 1, options.LeaseMs, WorkerOptions.PollMs, options.Name);
-            if (await Outages.OutlastAsync(each => client.DequeueAsync(queue, request, each), cancel, errors.Report) is { Messages: [var message] })
+            var taken = await Outages.OutlastAsync(each => client.DequeueAsync(queue, request, each), cancel, errors.Report);
+            if (taken.Messages is [var message])
             {
-                await HandleAsync(message, sentAt, cancel);
+                // A gateway of 0.9.0 does not report the timeout.
+                var visibility = taken.VisibilityMs is { } ms ? TimeSpan.FromMilliseconds(ms) : options.LeaseOrUsual;
+                await HandleAsync(message, Longer(visibility, ShortestLease), sentAt, cancel);
                 settled?.Invoke();
             }
         }
 
-        async Task HandleAsync(DeliveredMessage message, long sentAt, CancellationToken cancel)
+        async Task HandleAsync(DeliveredMessage message, TimeSpan visibility, long sentAt, CancellationToken cancel)
         {
             string[] receipts = [message.Receipt];
-            await using var lease = new RenewedLease(new(queue, message.Id), options.Lease, sentAt, async each => (await client.ExtendAsync(queue, new(receipts, options.LeaseMs), each)).Count > 0)
+            var extension = new ExtendRequest(receipts, (long)visibility.TotalMilliseconds);
+            await using var lease = new RenewedLease(
+                new(queue, message.Id), visibility, sentAt, async each => (await client.ExtendAsync(queue, extension, each)).Count > 0)
             {
                 Errors = errors,
                 ReportsLoss = false, // The handler's exception or the rejected ack reports it.
             };
-            var interruption = options.InterruptionBy(cancel);
-            using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(interruption, lease.LostToken);
-            using var span = StartSpan(queue, message);
+            var nack = await RunAsync(message, lease, visibility, options.InterruptionBy(cancel));
+            await WorkerOptions.ReportAsync(
+                each => nack is null ? client.AckAsync(queue, receipts, each) : client.NackAsync(queue, nack, each),
+                Longer(visibility, WorkerOptions.UsualLease), errors, cancel);
+        }
+
+        // Returns null if the handler has succeeded.
+        async Task<NackRequest?> RunAsync(DeliveredMessage message, Lease lease, TimeSpan visibility, CancellationToken interruption)
+        {
+            using var limit = new HandlerTimeLimit(options.TimeLimit ?? Longer(visibility, UsualTimeLimit));
+            using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(interruption, lease.LostToken, limit.Token);
+            using var span = WorkSpans.Start(queue, message);
+            using var scope = errors.BeginScope(new("Queue", queue), new("MessageId", message.Id));
+            var delivery = new Delivery(message, lease, visibility, limit.Token);
+            var token = interrupted.Token;
             try
             {
                 await lease.StartAsync(interruption);
-                await handler(message, lease, interrupted.Token);
+                await limit.RunAsync(HandleOneAsync, options.Abort);
+
+                // A handler that returns on cancellation has not done its work.
+                return limit.Token.IsCancellationRequested ? throw limit.Error() : null;
             }
             catch (Exception error)
             {
@@ -56,44 +84,29 @@ public static class QueueConsumer
                 var isOrdinaryStop = error is OperationCanceledException && interruption.IsCancellationRequested;
                 if (!isOrdinaryStop || options.OnError is not null)
                 {
-                    errors.ReportFromHandler(error);
+                    errors.ReportFromHandler(error, $"Delivery {message.Deliveries} of message {message.Id} of '{queue}'");
                 }
 
-                var delayMs = (int)RetryDelay.After(message.Deliveries - 1, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(64)).TotalMilliseconds;
-                await WorkerOptions.ReportAsync(
-                    each => client.NackAsync(queue, interruption.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, delayMs), each),
-                    options.Lease, errors, cancel);
-                return;
+                var isPermanent = error is PermanentFailureException;
+                if (interruption.IsCancellationRequested && !isPermanent)
+                {
+                    return new([message.Receipt], Uncounted: true);
+                }
+
+                return new([message.Receipt])
+                {
+                    Error = describe?.Invoke(error) ?? TaskOutcomes.Describe(error, namesType: !isPermanent),
+                    Retry = !isPermanent,
+                };
             }
 
-            await WorkerOptions.ReportAsync(
-                each => client.AckAsync(queue, receipts, each), options.Lease, errors, cancel);
+            async Task<bool> HandleOneAsync()
+            {
+                await handler(delivery, token);
+                return true;
+            }
         }
     }
 
-    /// <summary>With the W3C trace context of the moment among its headers, unless it has one or no room for one.</summary>
-    internal static NewQueueMessage Traced(NewQueueMessage message)
-    {
-        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } span || message.Headers?.Count > MaxHeaders - 2)
-        {
-            return message;
-        }
-
-        var headers = message.Headers?.ToDictionary() ?? [];
-        if (headers.TryAdd("traceparent", id) && span.TraceStateString is { } state)
-        {
-            headers["tracestate"] = state;
-        }
-
-        return message with { Headers = headers };
-    }
-
-    /// <summary>Named as OpenTelemetry's conventions for messaging have it. Where nobody listens, logs and outgoing calls still get the trace.</summary>
-    private static Activity? StartSpan(string queue, DeliveredMessage message)
-    {
-        ActivityContext.TryParse(message.Headers.GetValueOrDefault("traceparent"), message.Headers.GetValueOrDefault("tracestate"), isRemote: true, out var sender);
-        return QuorateTelemetry.Source.StartActivity(
-            $"process {queue}", ActivityKind.Consumer, sender, [new("messaging.system", "quorate"), new("messaging.operation.name", "process"), new("messaging.destination.name", queue), new("messaging.message.id", $"{message.Id}")])
-            ?? (sender == default ? null : new Activity($"process {queue}") { TraceStateString = sender.TraceState }.SetParentId(sender.TraceId, sender.SpanId, sender.TraceFlags).Start());
-    }
+    private static TimeSpan Longer(TimeSpan first, TimeSpan second) => first > second ? first : second;
 }

@@ -34,9 +34,14 @@ internal static class TaskOutcomes
     }
 
     /// <summary>The exception's message, followed by its causes.</summary>
-    public static string Describe(Exception error)
+    public static string Describe(Exception error, bool namesType = false)
     {
         var text = new StringBuilder(string.IsNullOrWhiteSpace(error.Message) ? error.GetType().Name : error.Message);
+        if (namesType && !string.IsNullOrWhiteSpace(error.Message))
+        {
+            text.Insert(0, $"{error.GetType().Name}: ");
+        }
+
         AppendCauses(text, error);
         text.Length = Math.Min(text.Length, LongestError);
 

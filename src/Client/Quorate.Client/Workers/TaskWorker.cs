@@ -1,8 +1,12 @@
+using System.Diagnostics;
 using System.Text.Json;
 
 namespace Quorate.Client;
 
-/// <summary>Thrown by a task's handler that has done nothing, when further attempts are of no use. After any other exception the step is tried again, and counts as possibly done.</summary>
+/// <summary>
+/// Thrown by a handler that has done nothing, when further attempts are of no use. A message becomes a dead letter, and a
+/// step fails. After any other exception the work is tried again, and a step counts as possibly done.
+/// </summary>
 public sealed class PermanentFailureException(string message, Exception? cause = null) : Exception(message, cause);
 
 /// <summary>Takes tasks of workflows, keeps their leases while a handler works, and reports what came of them.</summary>
@@ -19,7 +23,10 @@ public static class TaskWorker
     {
         options ??= new WorkerOptions();
         var errors = client.ReporterFor($"Working on '{queue}'", options.OnError);
-        var request = new TakeTaskRequest(options.Name, options.LeaseMs, WorkerOptions.PollMs) { Steps = options.Steps };
+        var request = new TakeTaskRequest(options.Name, (long)options.LeaseOrUsual.TotalMilliseconds, WorkerOptions.PollMs)
+        {
+            Steps = options.Steps,
+        };
         return options.RunAsync(
             async cancel =>
             {
@@ -33,20 +40,32 @@ public static class TaskWorker
             stop);
     }
 
+    /// <summary>The shorter of the step's limit and the worker's.</summary>
+    private static TimeSpan? TimeLimitOf(WorkflowTask task, WorkerOptions options)
+    {
+        TimeSpan?[] limits = [options.TimeLimit, TimeSpan.FromMilliseconds(task.TimeoutMs ?? 0)];
+        return limits.Where(limit => limit > TimeSpan.Zero).Min();
+    }
+
     private static async Task WorkOnAsync(
         QuorateClient client, WorkflowTask task, long sentAt, Func<WorkflowTask, CancellationToken, Task<JsonElement?>> handler,
         WorkerOptions options,
         ErrorReporter errors, CancellationToken stop)
     {
         var (queue, token) = (task.Queue, task.FencingToken);
-        await using var lease = new RenewedLease(new(queue, token), options.Lease, sentAt, async cancel => await client.RenewTaskAsync(queue, new(token, options.LeaseMs), cancel) is not null)
+        var renewal = new RenewTaskRequest(token, (long)options.LeaseOrUsual.TotalMilliseconds);
+        await using var lease = new RenewedLease(
+            new(queue, token), options.LeaseOrUsual, sentAt, async cancel => await client.RenewTaskAsync(queue, renewal, cancel) is not null)
         {
             Errors = errors,
             ReportsLoss = false, // A run that is cancelled ends the lease too.
         };
         var interruption = options.InterruptionBy(stop);
-        using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(interruption, lease.LostToken);
-        interrupted.CancelAfter(task.TimeoutMs is <= int.MaxValue and { } limit ? (int)limit : Timeout.Infinite);
+        using var limit = new HandlerTimeLimit(TimeLimitOf(task, options));
+        using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(interruption, lease.LostToken, limit.Token);
+        using var span = WorkSpans.Start(task);
+        using var scope = errors.BeginScope(new("Workflow", task.Workflow), new("Run", task.Run), new("Step", task.Step));
+        var cancellation = interrupted.Token;
         JsonElement? returned;
         var hasBegun = false;
         try
@@ -54,7 +73,7 @@ public static class TaskWorker
             stop.ThrowIfCancellationRequested();
             await lease.StartAsync(interruption);
             hasBegun = true;
-            returned = await handler(task, interrupted.Token);
+            returned = await limit.RunAsync(() => handler(task, cancellation), options.Abort);
         }
         catch (PermanentFailureException error)
         {
@@ -90,7 +109,9 @@ public static class TaskWorker
 
         Task FailAsync(Exception error, bool retry, bool hadEffect)
         {
-            errors.ReportFromHandler(error);
+            span?.SetStatus(ActivityStatusCode.Error, error.Message);
+            var work = task.Compensates ? "the compensation of the step" : "the step";
+            errors.ReportFromHandler(error, $"Attempt {task.Attempt} of {work} '{task.Step}' of the run '{task.Run}'");
             var failure = new FailTaskRequest(token, TaskOutcomes.Describe(error), retry, hadEffect);
             return ReportAsync(cancel => client.FailTaskAsync(queue, failure, cancel));
         }

@@ -6,11 +6,22 @@ public sealed record WorkerOptions
     /// <summary>How long a request for work waits. That of a crashed gateway can receive work for as long.</summary>
     internal const int PollMs = 2_000;
 
+    internal static readonly TimeSpan UsualLease = TimeSpan.FromSeconds(30);
+
     /// <summary>As operators see it. Default: the machine's name and the process's id.</summary>
     public string Name { get; init; } = $"{Environment.MachineName}/{Environment.ProcessId}";
 
-    /// <summary>How long after this worker's death another gets its work: 100 ms to a day. It is renewed while the handler runs.</summary>
-    public TimeSpan Lease { get; init; } = TimeSpan.FromSeconds(30);
+    /// <summary>
+    /// How long after this worker's death another gets its work: 100 ms to a day. It is renewed while the handler runs.
+    /// Null (default): the queue's visibility timeout, or 30 seconds for a task.
+    /// </summary>
+    public TimeSpan? Lease { get; init; }
+
+    /// <summary>
+    /// After this time a handler is cancelled, and its attempt fails. Null (default): 30 minutes for a message, or its
+    /// visibility timeout if that is longer, and the step's limit for a task. <see cref="Timeout.InfiniteTimeSpan"/>: none.
+    /// </summary>
+    public TimeSpan? TimeLimit { get; init; }
 
     /// <summary>
     /// The workflow steps that the handler knows. The worker receives only their tasks and compensations. Null
@@ -33,16 +44,29 @@ public sealed record WorkerOptions
     /// </summary>
     public Action<Exception>? OnError { get; init; }
 
-    internal long LeaseMs => (long)Lease.TotalMilliseconds;
+    internal TimeSpan LeaseOrUsual => Lease ?? UsualLease;
+
+    /// <summary>Ends the wait of <see cref="FinishOnStop"/>. Running handlers are cancelled, and their work is returned.</summary>
+    internal CancellationToken Abort { get; init; }
 
     /// <summary>The stop as a running handler observes it.</summary>
-    internal CancellationToken InterruptionBy(CancellationToken stop) => FinishOnStop ? CancellationToken.None : stop;
+    internal CancellationToken InterruptionBy(CancellationToken stop) => FinishOnStop ? Abort : stop;
+
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
+    internal void Validate()
+    {
+        new LeaseTiming(LeaseOrUsual).Validate();
+        ArgumentOutOfRangeException.ThrowIfLessThan(Concurrency, 1);
+        if (TimeLimit is { } limit && limit != Timeout.InfiniteTimeSpan)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(TimeLimit));
+        }
+    }
 
     /// <summary>Repeats a turn in each lane until it is stopped. What one lane throws stops the others.</summary>
     internal async Task RunAsync(Func<CancellationToken, Task> turn, ErrorReporter errors, CancellationToken stop)
     {
-        new LeaseTiming(Lease).Validate();
-        ArgumentOutOfRangeException.ThrowIfLessThan(Concurrency, 1);
+        Validate();
         try
         {
             await Parallel.ForAsync(0, Concurrency, new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = stop }, async (_, cancel) =>

@@ -1,0 +1,61 @@
+using System.Collections.Concurrent;
+
+namespace Quorate.Extensions;
+
+/// <summary>Creates the queues and writes the workflows that the application has registered. Each is done once.</summary>
+internal sealed class Declarations(
+    IServiceProvider services, IEnumerable<HandlerRegistration> handlers, IEnumerable<WorkflowRegistration> workflows)
+{
+    private readonly QuorateClient _client = QuorateExtensions.ClientOf(services);
+    private readonly ConcurrentDictionary<string, long> _versions = new();
+    private readonly ConcurrentDictionary<string, bool> _queues = new();
+
+    public async Task<bool> DeclareAllAsync(CancellationToken cancellation)
+    {
+        foreach (var handler in handlers)
+        {
+            await EnsureQueueAsync(handler.Queue, cancellation);
+        }
+
+        foreach (var workflow in workflows)
+        {
+            await VersionOfAsync(workflow.Name, cancellation);
+        }
+
+        return true;
+    }
+
+    /// <summary>Creates a queue that the application consumes. An existing queue keeps its settings.</summary>
+    public async Task EnsureQueueAsync(string queue, CancellationToken cancellation)
+    {
+        if (_queues.ContainsKey(queue) || !handlers.Any(handler => handler.Step is null && handler.Queue == queue))
+        {
+            return;
+        }
+
+        if (await _client.GetQueueAsync(queue, cancellation).OrNullAsync() is null)
+        {
+            await _client.PutQueueAsync(queue, new(), cancellation: cancellation);
+        }
+
+        _queues[queue] = true;
+    }
+
+    /// <returns>Null if the application has not registered the workflow.</returns>
+    public async Task<long?> VersionOfAsync(string workflow, CancellationToken cancellation)
+    {
+        if (_versions.TryGetValue(workflow, out var version))
+        {
+            return version;
+        }
+
+        if (workflows.FirstOrDefault(each => each.Name == workflow) is not { } registered)
+        {
+            return null;
+        }
+
+        // The registration is the whole definition, so it does not inherit a time limit from another version.
+        var stored = await _client.Replacing().PutWorkflowAsync(workflow, registered.Definition, cancellation: cancellation);
+        return _versions.GetOrAdd(workflow, stored.Version);
+    }
+}

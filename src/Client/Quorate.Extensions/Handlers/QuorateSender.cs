@@ -1,0 +1,39 @@
+using Microsoft.Extensions.Options;
+
+namespace Quorate.Extensions;
+
+/// <summary>Sends typed messages and starts runs, with the options of <see cref="QuorateJson"/>.</summary>
+public sealed class QuorateSender
+{
+    private readonly QuorateClient _client;
+    private readonly Declarations _declarations;
+    private readonly QuorateJson _json;
+
+    internal QuorateSender(IServiceProvider services)
+    {
+        _client = QuorateExtensions.ClientOf(services);
+        _declarations = services.GetRequiredService<Declarations>();
+        _json = services.GetRequiredService<IOptions<QuorateJson>>().Value;
+    }
+
+    /// <param name="dedupId">A second message with this id is not enqueued within the queue's deduplication window.</param>
+    /// <param name="delay">The time until the first delivery.</param>
+    public async Task<EnqueuedMessageView> SendAsync<T>(
+        string queue, T message, string? dedupId = null, TimeSpan? delay = null, CancellationToken cancellation = default)
+    {
+        await _declarations.EnsureQueueAsync(queue, cancellation);
+        var body = new NewQueueMessage(_json.Write(message), DelayMs: (long?)delay?.TotalMilliseconds, DedupId: dedupId);
+        return (await _client.EnqueueAsync(queue, [body], cancellation: cancellation)).Messages[0];
+    }
+
+    /// <summary>Starts the version that <c>AddWorkflow</c> has registered, or otherwise the current one.</summary>
+    /// <param name="id">Repeating an id with the same input starts no second run. Null: a generated id.</param>
+    public async Task<RunResponse> StartRunAsync<T>(string workflow, string? id, T input, CancellationToken cancellation = default)
+    {
+        var request = new StartRunRequest(id, _json.Write(input))
+        {
+            Version = await _declarations.VersionOfAsync(workflow, cancellation),
+        };
+        return await _client.StartRunAsync(workflow, request, cancellation: cancellation);
+    }
+}
