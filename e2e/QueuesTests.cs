@@ -43,7 +43,7 @@ public sealed class QueuesTests(SharedGateway shared, Chromium browser)
         await _gateway.Client.NackAsync("parcels/lost", new NackRequest([.. taken.Messages.Select(message => message.Receipt)]));
 
         await using var tab = await browser.OpenAsync(_gateway, "/queues/detail?queue=parcels/lost");
-        await Expect(tab.TestId("queue-dead-notice")).ToContainTextAsync("3 messages reached the delivery limit (1)");
+        await Expect(tab.TestId("queue-dead-notice")).ToContainTextAsync("3 messages failed permanently, or reached the delivery limit (1)");
         await tab.TestId("queue-dead-notice").GetByRole(AriaRole.Link).ClickAsync();
         var first = tab.TestId("queue-message").First;
         await first.ClickAsync();
@@ -61,6 +61,41 @@ public sealed class QueuesTests(SharedGateway shared, Chromium browser)
         await Expect(tab.TestId("confirm-result")).ToHaveTextAsync("Purged 1 message of parcels/lost.");
         await Expect(tab.TestId("queue-dead")).ToHaveTextAsync("1");
         Assert.Equal(1, (await _gateway.Client.GetQueueAsync("parcels/lost")).Counters.Purged);
+    }
+
+    [BrowserFact]
+    public async Task Queue_isPaused_andOneGroupOfErrorsIsRedriven()
+    {
+        const string Name = "parcels/failed";
+        await _gateway.Client.PutQueueAsync(Name, new QueueConfiguration());
+        await EnqueueAsync(Name, 3);
+        foreach (var error in (string[])["No street 17.", "<b>Too heavy</b>", "No street 18."])
+        {
+            var taken = await _gateway.Client.DequeueAsync(Name, new DequeueRequest());
+            await _gateway.Client.NackAsync(Name, new([taken.Messages[0].Receipt]) { Error = error, Retry = false });
+        }
+
+        await using var tab = await browser.OpenAsync(_gateway, $"/queues/detail?queue={Name}&view=dead");
+        await tab.TestId("queue-pause").ClickAsync();
+        await tab.ConfirmAsync();
+        await Expect(tab.TestId("queue-story")).ToContainTextAsync("paused");
+
+        var groups = tab.TestId("queue-error-group");
+        await Expect(groups).ToContainTextAsync(["No street <*>.", "<b>Too heavy</b>"]);
+        await groups.First.GetByRole(AriaRole.Link).ClickAsync();
+        await Expect(tab.TestId("queue-message")).ToHaveCountAsync(2);
+        await tab.TestId("queue-redrive-group").ClickAsync();
+        await tab.ConfirmAsync();
+        await Expect(tab.TestId("queue-ready")).ToHaveTextAsync("2");
+        await tab.TestId("queue-errors-all").ClickAsync();
+        await tab.TestId("queue-message").ClickAsync();
+        await Expect(tab.TestId("queue-message-failure")).ToHaveTextAsync("<b>Too heavy</b>");
+
+        await tab.GoAsync($"/queues/detail?queue={Name}");
+        await tab.TestId("queue-resume").ClickAsync();
+        await tab.ConfirmAsync();
+        await Expect(tab.TestId("queue-pause")).ToBeVisibleAsync();
+        Assert.False((await _gateway.Client.GetQueueAsync(Name)).IsPaused);
     }
 
     [BrowserFact]

@@ -20,6 +20,9 @@ public enum QueueMood
 
     /// <summary>Consumers hold messages, and no message arrives or completes.</summary>
     Busy,
+
+    /// <summary>An operator has stopped its deliveries.</summary>
+    Paused,
 }
 
 /// <summary>Why a queue is as it is, for somebody who has five seconds.</summary>
@@ -32,6 +35,11 @@ public static class QueueStory
     public static QueueMood MoodOf(QueueView view, RowTrend? trend, DateTimeOffset now)
     {
         var rates = view.Rates;
+        if (view.IsPaused)
+        {
+            return QueueMood.Paused;
+        }
+
         var limit = view.Configuration.MaxLength;
         if (limit is { } most && view.Ready + view.Delayed >= most)
         {

@@ -14,7 +14,7 @@ public class QueuePageTests : ConsoleContext
 
         Assert.Equal(["1", "2", "3", "4"], new[] { "queue-ready", "queue-delayed", "queue-inflight", "queue-dead" }.Select(id => Find(page, id).TextContent));
         Eventually(page, () => Assert.Contains("""{"order":1}""", Line(Find(page, "queue-message")).TextContent));
-        Assert.Contains("4 messages reached the delivery limit (5) without an ack", Find(page, "queue-dead-notice").TextContent);
+        Assert.Contains("4 messages failed permanently, or reached the delivery limit (5)", Find(page, "queue-dead-notice").TextContent);
         AssertOrder(page, "queue-story", "queue-dead-notice", "queue-depth-chart", "queue-publish", "queue-ready");
     }
 

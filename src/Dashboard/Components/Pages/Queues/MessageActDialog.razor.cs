@@ -27,6 +27,10 @@ public partial class MessageActDialog(CurrentUser user)
     [Parameter]
     public long? Id { get; set; }
 
+    /// <summary>Limits a redrive to one group of errors.</summary>
+    [Parameter]
+    public (string Group, string Title)? Errors { get; set; }
+
     /// <summary>Messages in that state.</summary>
     [Parameter, EditorRequired]
     public long Count { get; set; }
@@ -48,7 +52,7 @@ public partial class MessageActDialog(CurrentUser user)
 
     private object Request => Act switch
     {
-        MessageAct.Redrive => new RedriveRequest(Ids, Max) { AsOf = _counted?.AsOf },
+        MessageAct.Redrive => new RedriveRequest(Ids, Max) { AsOf = _counted?.AsOf, ErrorGroup = Errors?.Group },
         MessageAct.Requeue => new RequeueRequest(State, Ids, Max) { AsOf = _counted?.AsOf },
         _ => new PurgeRequest(State, Max) { AsOf = _counted?.AsOf },
     };
@@ -75,7 +79,7 @@ public partial class MessageActDialog(CurrentUser user)
         }
 
         var move = Act == MessageAct.Redrive
-            ? await Client.PreviewRedriveAsync(Name, new(Ids))
+            ? await Client.PreviewRedriveAsync(Name, new(Ids) { ErrorGroup = Errors?.Group })
             : await Client.PreviewRequeueAsync(Name, new(State, Ids));
         return new CountedMessages(move.Moved, move.AsOf);
     }

@@ -8,11 +8,13 @@ public partial class QueueForm
     // Resource keys of the fields, in the order of the form.
     private const string Deliveries = "MaxDeliveries";
     private const string Visibility = "Visibility";
+    private const string Retry = "RetryDelay";
+    private const string MaxRetry = "MaxRetryDelay";
     private const string Length = "MaxLength";
     private const string Bytes = "MaxBytes";
     private const string Dedup = "Dedup";
 
-    private static readonly string[] Fields = [Deliveries, Visibility, Length, Bytes, Dedup];
+    private static readonly string[] Fields = [Deliveries, Visibility, Retry, MaxRetry, Length, Bytes, Dedup];
 
     private readonly Dictionary<string, string> _values = [];
     private readonly HashSet<string> _wrong = [];
@@ -24,7 +26,11 @@ public partial class QueueForm
     public QueueView? View { get; set; }
 
     private QueueConfiguration Configuration => new(
-        (int?)Number(Deliveries), Number(Visibility), Number(Length), Number(Bytes), _overflow, Number(Dedup));
+        (int?)Number(Deliveries), Number(Visibility), Number(Length), Number(Bytes), _overflow, Number(Dedup))
+    {
+        RetryDelayMs = Number(Retry),
+        MaxRetryDelayMs = Number(MaxRetry),
+    };
 
     private string Base(string field) => $"{field} of queue {View?.Name}@{View?.Configuration}";
 
@@ -39,6 +45,8 @@ public partial class QueueForm
         _overflow = known?.Overflow ?? QueueOverflows.Reject;
         Set(Deliveries, Digits(known?.MaxDeliveries));
         Set(Visibility, WithUnit(known?.VisibilityMs));
+        Set(Retry, WithUnit(known?.RetryDelayMs));
+        Set(MaxRetry, WithUnit(known?.MaxRetryDelayMs));
         Set(Length, Digits(known?.MaxLength));
         Set(Bytes, Digits(known?.MaxBytes));
         Set(Dedup, WithUnit(known?.DedupWindowMs));
@@ -67,7 +75,7 @@ public partial class QueueForm
         return IsDuration(field) && duration.Value >= 0 ? duration.Value : null;
     }
 
-    private static bool IsDuration(string field) => field is Visibility or Dedup;
+    private static bool IsDuration(string field) => field is Visibility or Retry or MaxRetry or Dedup;
 
     private static string? WithUnit(long? milliseconds) => milliseconds switch
     {
@@ -90,6 +98,10 @@ public partial class QueueForm
             change.Merge(mine.MaxLength, queue => queue.Configuration.MaxLength),
             change.Merge(mine.MaxBytes, queue => queue.Configuration.MaxBytes),
             change.Merge(_overflow, queue => queue.Configuration.Overflow ?? QueueOverflows.Reject),
-            change.Merge(mine.DedupWindowMs, queue => queue.Configuration.DedupWindowMs)));
+            change.Merge(mine.DedupWindowMs, queue => queue.Configuration.DedupWindowMs))
+        {
+            RetryDelayMs = change.Merge(mine.RetryDelayMs, queue => queue.Configuration.RetryDelayMs),
+            MaxRetryDelayMs = change.Merge(mine.MaxRetryDelayMs, queue => queue.Configuration.MaxRetryDelayMs),
+        });
     }
 }

@@ -35,6 +35,12 @@ public partial class QueueMessages(TimeProvider time)
     [Parameter]
     public DateTimeOffset? Wave { get; set; }
 
+    /// <summary>Limits the dead letters to one group of errors.</summary>
+    [Parameter]
+    public string? ErrorGroup { get; set; }
+
+    private bool IsFiltered => Wave is not null || ErrorGroup is not null;
+
     private bool CanRequeue => State is MessageStates.Delayed or MessageStates.InFlight;
 
     private long Count => State switch
@@ -72,9 +78,12 @@ public partial class QueueMessages(TimeProvider time)
 
     private async Task<Page<QueueMessageView>> ReadAsync(string? cursor)
     {
-        var page = await (Wave is null
-            ? Client.BrowseQueueAsync(View.Name, State, PageSize, cursor)
-            : ReadWaveAsync(cursor));
+        var page = await ((Wave, ErrorGroup) switch
+        {
+            (not null, _) => ReadWaveAsync(cursor),
+            (_, { } group) => Client.BrowseDeadLettersAsync(View.Name, group, PageSize, cursor),
+            _ => Client.BrowseQueueAsync(View.Name, State, PageSize, cursor),
+        });
         _readAt = time.GetUtcNow();
         StateHasChanged();
         return page;
@@ -94,5 +103,6 @@ public partial class QueueMessages(TimeProvider time)
         }
     }
 
-    private void Open(long? id) => Navigation.NavigateTo(JobPlaces.InWave(Addresses.Queue(View.Name, State, id), Wave));
+    private void Open(long? id) => Navigation.NavigateTo(Addresses.With(
+        JobPlaces.InWave(Addresses.Queue(View.Name, State, id), Wave), (QueuePage.ErrorParameter, ErrorGroup)));
 }

@@ -7,6 +7,7 @@ public partial class QueuePage(Ticker ticker)
 {
     public const string ConsumersView = "consumers";
     public const string ConfigurationView = "configuration";
+    public const string ErrorParameter = "error";
 
     private readonly ReadAges.Part _age = ticker.Reads.Add();
     private readonly QueueCharts _charts = new();
@@ -31,6 +32,9 @@ public partial class QueuePage(Ticker ticker)
 
     [SupplyParameterFromQuery(Name = JobPlaces.SinceField)]
     private string? Since { get; set; }
+
+    [SupplyParameterFromQuery(Name = ErrorParameter)]
+    private string? ErrorGroup { get; set; }
 
     private DateTimeOffset? Wave => Current == MessageStates.Dead ? JobPlaces.ParseWave(Since) : null;
 
@@ -155,6 +159,7 @@ public partial class QueuePage(Ticker ticker)
         return mood switch
         {
             QueueMood.Full => Text[sentence, Format.Number(view.Ready + view.Delayed)],
+            QueueMood.Paused => Text[sentence, Format.Number(view.Ready)],
             QueueMood.Stuck => Text[sentence, Format.Number(view.Ready), Text.Duration(ticker.Now - view.OldestEnqueuedAt)],
             QueueMood.Growing or QueueMood.Flowing => Text[
                 sentence, Format.PerSecond(_row?.InPerSecond), Format.PerSecond(_row?.OutPerSecond),
