@@ -274,6 +274,26 @@ groups:
           description: "Start more consumers, or throttle the producers."
           runbook: "docs/operations/runbook.md#queue_growing"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_message_stuck
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="message_stuck"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="message_stuck"} > 0)
+        annotations:
+          summary: "message_stuck{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "queue.visibility_timeouts_in_flight >= 20"
+          description: "Restart the consumer if its handler hangs. If the work takes that long, raise the queue's visibility timeout."
+          runbook: "docs/operations/runbook.md#message_stuck"
+          runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_queue_paused
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="queue_paused"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="queue_paused"} > 0)
+        annotations:
+          summary: "queue_paused{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "queue.ready_while_paused > 0"
+          description: "Resume the queue, or silence this alert while the pause is intended."
+          runbook: "docs/operations/runbook.md#queue_paused"
+          runbook_url: "{{ $labels.runbook_url }}"
       - alert: quorate_lock_awaited
         expr: >-
           max without (instance, pod) (quorate_problem_objects{kind="lock_awaited"} or ignoring (system, object, source, overflow, runbook_url)

@@ -48,11 +48,14 @@ internal sealed class OrderDatabase
             "SELECT id, amount, coalesce(group_concat(effect, '|'), '') FROM orders LEFT JOIN effects USING (id) GROUP BY id",
             connection);
         using var rows = command.ExecuteReader();
-        return
-        [
-            .. rows.Cast<System.Data.IDataRecord>().Select(row => new StoredOrder(
-                new(row.GetString(0), row.GetInt32(1)), row.GetString(2).Split('|', StringSplitOptions.RemoveEmptyEntries))),
-        ];
+        var orders = new List<StoredOrder>();
+        while (rows.Read())
+        {
+            var effects = rows.GetString(2).Split('|', StringSplitOptions.RemoveEmptyEntries);
+            orders.Add(new(new(rows.GetString(0), rows.GetInt32(1)), [.. effects.Order()]));
+        }
+
+        return orders;
     }
 
     private SqliteConnection Open()

@@ -386,6 +386,8 @@ class DeliveredMessage(TypedDict):
     enqueuedAt: str
     #: When the visibility timeout expires and the message can be redelivered.
     visibleAt: str
+    #: The visibility timeout of this delivery in milliseconds. Absent in the result of a transaction or batch.
+    visibilityMs: NotRequired[int | None]
 
 
 class DequeueRequest(TypedDict):
@@ -402,8 +404,6 @@ class DequeueRequest(TypedDict):
 class DequeueResponse(TypedDict):
     #: The messages, highest priority first and FIFO within a priority. Empty if none were available.
     messages: list[DeliveredMessage]
-    #: The visibility timeout of these deliveries in milliseconds. Absent without a message.
-    visibilityMs: NotRequired[int | None]
 
 
 class DocumentChange(TypedDict):

@@ -43,9 +43,9 @@ class Queues(Loops):
         consumer = _Consumer(self, queue, stop or Event(), OutageLog(f"Consuming {queue!r}"), delay_ms, time_limit, os.getpid())
         polls = self._poll(consumer.report, f"{consumer.path}/dequeue", body, consumer.stop, lambda error: error.transient)
         for answer, asked_at in polls:
-            # A gateway of 0.9.0 does not report the timeout.
-            lease_ms = answer.get("visibilityMs") or ms(visibility or TTL, "visibility")
             for message in answer["messages"]:
+                # A gateway of 0.9.0 does not report the timeout.
+                lease_ms = message.get("visibilityMs") or ms(visibility or TTL, "visibility")
                 consumer.deliver(message, asked_at, lease_ms, handle)
             if consumer.is_forked:  # Only the parent of a handler that has forked continues.
                 return

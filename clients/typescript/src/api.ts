@@ -367,6 +367,8 @@ export interface DeliveredMessage {
   enqueuedAt: string;
   /** When the visibility timeout expires and the message can be redelivered. */
   visibleAt: string;
+  /** The visibility timeout of this delivery in milliseconds. Absent in the result of a transaction or batch. */
+  visibilityMs?: number | null;
 }
 
 export interface DequeueRequest {
@@ -383,8 +385,6 @@ export interface DequeueRequest {
 export interface DequeueResponse {
   /** The messages, highest priority first and FIFO within a priority. Empty if none were available. */
   messages: Array<DeliveredMessage>;
-  /** The visibility timeout of these deliveries in milliseconds. Absent without a message. */
-  visibilityMs?: number | null;
 }
 
 export interface DocumentChange {

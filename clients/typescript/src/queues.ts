@@ -47,10 +47,10 @@ export class Queues extends Workflows {
     const request: api.DequeueRequest = { max: 1, visibilityMs: options.visibilityMs, consumer: identity() };
     const polling = { report, signal, isOutage: isTransient, graceMs: 0 };
     for await (const { answer, askedAt } of this.pollForWork<api.DequeueResponse>(`${path}/dequeue`, request, polling)) {
-      // A gateway of 0.9.0 does not report the timeout.
-      const visibilityMs = answer.visibilityMs ?? options.visibilityMs ?? TTL_MS;
-      const limitMs = timeLimitMs ?? Math.max(TIME_LIMIT_MS, visibilityMs);
       for (const message of answer.messages) {
+        // A gateway of 0.9.0 does not report the timeout.
+        const visibilityMs = message.visibilityMs ?? options.visibilityMs ?? TTL_MS;
+        const limitMs = timeLimitMs ?? Math.max(TIME_LIMIT_MS, visibilityMs);
         const receipts = [message.receipt];
         const renew = (options: RequestOptions) => this.post(report, `${path}/extend`, { receipts, visibilityMs } satisfies api.ExtendRequest, options);
         let hasNotRun = false;
@@ -86,7 +86,7 @@ async function withinLimit(ms: number, held: AbortSignal, work: (signal: AbortSi
   const limited = new Deadline(held).readingClock().in(ms, overdue);
   const abandoned = new Deadline().in(ms + GRACE_MS);
   try {
-    await Promise.race([work(limited.signal), new Promise<void>(resolve => onAbort(abandoned.signal, resolve))]);
+    await Promise.race([work(limited.signal), new Promise((_, reject) => onAbort(abandoned.signal, () => reject(overdue)))]);
   } catch (error) {
     if (limited.signal.reason !== overdue) throw error;
   } finally {

@@ -14,7 +14,7 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
     [Fact]
     public async Task QueueCreate_OnAnExistingQueue_KeepsTheOtherSettings()
     {
-        const string Settings = """{"maxDeliveries":7,"visibilityMs":1234,"maxLength":10,"maxBytes":4096,"overflow":"dropOldest","dedupWindowMs":0}""";
+        const string Settings = """{"maxDeliveries":7,"visibilityMs":1234,"maxLength":10,"maxBytes":4096,"overflow":"dropOldest","dedupWindowMs":0,"retryDelayMs":6,"maxRetryDelayMs":8}""";
         (await cluster.Api.PutAsync(Routes.Queue("cli-kept"), Settings)).Ok();
 
         (await cluster.QuorateAsync("queue create cli-kept")).Succeeded();

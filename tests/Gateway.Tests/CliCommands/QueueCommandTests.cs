@@ -11,8 +11,10 @@ public sealed class QueueCommandTests(CommandGateway fixture) : CommandTestBase(
         await OutputOfAsync("queue create ops/a --max-deliveries 2 --visibility 1h --retry-delay 0s --max-retry-delay 1m");
         await OutputOfAsync("queue send ops/a 1\nqueue send ops/a 2");
 
-        (await RunAsync("queue consume ops/a --count 1 --exec 'exit 65' --dead-exit 65")).Failed(1, "is a dead letter");
-        (await RunAsync("queue consume ops/a --count 2 --exec 'sleep 600' --time-limit 200ms")).Failed(1, "time limit");
+        (await Shell.RunAsync("quorate queue consume ops/a --count 1 --exec 'exit 65' --dead-exit 65"))
+            .Failed(1, "is a dead letter");
+        (await Shell.RunAsync("quorate queue consume ops/a --count 2 --exec 'sleep 600' --time-limit 200ms"))
+            .Failed(1, "time limit");
 
         var rows = (await OutputOfAsync("queue errors ops/a")).Split('\n');
         var group = rows.Single(row => row.Contains("time limit", StringComparison.Ordinal)).Split(' ')[0];

@@ -21,14 +21,15 @@ public sealed class TransactionAcrossTests(ClusterFixture cluster)
         var taken = (await client.DequeueAsync(_name, new DequeueRequest(VisibilityMs: 60_000))).Messages[0];
         var held = await client.AcquireLockAsync(_name, new("me"));
         (await cluster.Api.PostAsync(Routes.Collections, $$"""{"name":"{{_name}}"}""")).Ok(HttpStatusCode.Created);
-        var led = (await cluster.Api.PostAsync($"{Routes.Elections}/{_name}/campaign", """{"candidate":"me"}""")).Ok()["fencingToken"].GetInt64();
+        var election = $"{_name}-leader";
+        var led = (await cluster.Api.PostAsync($"{Routes.Elections}/{election}/campaign", """{"candidate":"me"}""")).Ok()["fencingToken"].GetInt64();
 
         var done = await client.RunTransactionAsync(new TransactionRequest(
             Compare:
             [
                 new(Lock: _name, FencingToken: held.FencingToken), new(Lock: _name, Owner: "me"), new(Lock: _name + "/other", Held: false),
                 new(Queue: _name, InFlight: 1), new(Queue: _name, Op: "<", Length: 1), new(Queue: _name, Exists: true),
-                new(Election: _name, Leader: "me", FencingToken: led), new(Election: _name + "/other", Held: false),
+                new(Election: election, Leader: "me", FencingToken: led), new(Election: _name + "/other", Held: false),
                 new(_name, Collection: _name, Exists: false),
             ],
             Then:
@@ -39,7 +40,7 @@ public sealed class TransactionAcrossTests(ClusterFixture cluster)
                 new Operation.Enqueue(_name, [new(Json("second"), Priority: 7), new(Json("third"))]),
                 new Operation.Ack(_name, [taken.Receipt]),
                 new Operation.Publish("across.done", Json(4)),
-                new Operation.Resign(_name, "me", led),
+                new Operation.Resign(election, "me", led),
                 new Operation.Release(_name, "me", held.FencingToken),
             ]));
 

@@ -39,7 +39,7 @@ public static class QueueConsumer
             if (taken.Messages is [var message])
             {
                 // A gateway of 0.9.0 does not report the timeout.
-                var visibility = taken.VisibilityMs is { } ms ? TimeSpan.FromMilliseconds(ms) : options.LeaseOrUsual;
+                var visibility = message.VisibilityMs is { } ms ? TimeSpan.FromMilliseconds(ms) : options.LeaseOrUsual;
                 await HandleAsync(message, Longer(visibility, ShortestLease), sentAt, cancel);
                 settled?.Invoke();
             }

@@ -35,12 +35,7 @@ public sealed record EnqueuedMessageView(long Id, bool Duplicate);
 public sealed record DequeueRequest(int? Max = null, long? VisibilityMs = null, long? WaitMs = null, string? Consumer = null) : IWaitingRequest;
 
 /// <param name="Messages">The messages, highest priority first and FIFO within a priority. Empty if none were available.</param>
-public sealed record DequeueResponse(IReadOnlyList<DeliveredMessage> Messages)
-{
-    /// <summary>The visibility timeout of these deliveries in milliseconds. Absent without a message.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? VisibilityMs { get; init; }
-}
+public sealed record DequeueResponse(IReadOnlyList<DeliveredMessage> Messages);
 
 /// <param name="Id">The message id, which is the same in every delivery.</param>
 /// <param name="Receipt">Identifies this delivery in ack, nack and extend requests. Valid until <paramref name="VisibleAt"/>.</param>
@@ -55,7 +50,12 @@ public sealed record DeliveredMessage(
     IReadOnlyDictionary<string, string> Headers,
     string? DedupId,
     DateTimeOffset EnqueuedAt,
-    DateTimeOffset VisibleAt);
+    DateTimeOffset VisibleAt)
+{
+    /// <summary>The visibility timeout of this delivery in milliseconds. Absent in the result of a transaction or batch.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? VisibilityMs { get; init; }
+}
 
 /// <param name="Receipts">1 to 1,000 receipts returned by dequeue.</param>
 /// <example>{ "receipts": ["1-1"] }</example>

@@ -25,7 +25,7 @@ public sealed partial class PlantedWorld
         ("PUT", "blobs/NAME", "\"CONTENT\""),
         ("POST", "sessions", """{"name":"NAME","ttlMs":300000}"""),
         ("POST", "locks/NAME/acquire", """{"owner":"TEAM","ttlMs":300000}"""),
-        ("POST", "elections/NAME/campaign", """{"candidate":"TEAM","value":"CONTENT","ttlMs":300000}"""),
+        ("POST", "elections/NAME-led/campaign", """{"candidate":"TEAM","value":"CONTENT","ttlMs":300000}"""),
         ("POST", "barriers/NAME/enter", """{"party":"TEAM","parties":1,"ttlMs":300000}"""),
         ("POST", "events/NAME", """{"payload":"CONTENT"}"""),
         ("PUT", "queues/NAME", """{"maxDeliveries":1}"""),

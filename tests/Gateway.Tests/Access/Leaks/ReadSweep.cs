@@ -232,6 +232,12 @@ internal sealed partial class ReadSweep(PlantedWorld world)
             return parameter == "channel" ? [NameOf(Red, "channel")] : ObjectsOf(system);
         }
 
+        // A name cannot have both a lock's holder and an election's leader.
+        if (parent == Routes.Elections)
+        {
+            return [NameOf(Red, "own-led")];
+        }
+
         var list = await AsAdminAsync(new(parent));
         var ids = ValuesIn(list.Text, parameter).Concat(ValuesIn(list.Text, "id")).Take(8);
         return list.IsSuccess ? [NameOf(Red, "own"), "1", "2", .. ids] : [NameOf(Red, "own"), "1"];

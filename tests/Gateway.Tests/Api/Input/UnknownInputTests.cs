@@ -169,7 +169,7 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [Fact]
     public async Task Queue_ModifiedAndWrittenBack_KeepsItsOtherSettings()
     {
-        const string Settings = """{"maxDeliveries":7,"visibilityMs":1000,"maxLength":9,"maxBytes":4096,"overflow":"dropOldest","dedupWindowMs":5}""";
+        const string Settings = """{"maxDeliveries":7,"visibilityMs":1000,"maxLength":9,"maxBytes":4096,"overflow":"dropOldest","dedupWindowMs":5,"retryDelayMs":6,"maxRetryDelayMs":8}""";
         (await SendAsync("PUT queues/*", Settings)).Ok();
         var read = (await SendAsync("GET queues/*", null)).Ok().Text;
 

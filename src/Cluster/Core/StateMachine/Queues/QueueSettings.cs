@@ -1,3 +1,5 @@
+using Quorate.Core.Clocks;
+
 namespace Quorate.Core.StateMachine.Queues;
 
 /// <summary>What happens to a message that does not fit.</summary>
@@ -28,16 +30,13 @@ public sealed record QueueSettings(
 /// <summary>How long a message waits after a failed delivery. The delay doubles with each delivery.</summary>
 public readonly record struct QueueRetries(long DelayMs, long MaxDelayMs)
 {
-    /// <summary>More would overflow, and 2^32 times a millisecond already exceeds every maximum.</summary>
-    private const int MaxDoublings = 32;
-
     public static QueueRetries Default => new(DelayMs: 1000, MaxDelayMs: 64_000);
 
     /// <summary>A maximum below the first delay makes the delay constant.</summary>
     public long DelayAfter(int deliveries)
     {
-        var doubled = (Int128)DelayMs << Math.Clamp(deliveries - 1, 0, MaxDoublings);
-        return (long)Int128.Min(doubled, Math.Max(DelayMs, MaxDelayMs));
+        var longest = TimeSpan.FromMilliseconds(Math.Max(DelayMs, MaxDelayMs));
+        return (long)Backoff.After(deliveries - 1, TimeSpan.FromMilliseconds(DelayMs), longest).TotalMilliseconds;
     }
 }
 

@@ -16,12 +16,7 @@ internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, long
         using (var writer = ApiJson.WriterOn(context.Response.BodyWriter))
         {
             writer.WriteStartObject();
-            WriteAll(writer, "messages"u8, messages, calendar);
-            if (messages.Count > 0 && visibilityMs is { } visibility)
-            {
-                writer.WriteNumber("visibilityMs"u8, visibility);
-            }
-
+            WriteAll(writer, "messages"u8, messages, calendar, visibilityMs);
             writer.WriteEndObject();
         }
 
@@ -29,18 +24,23 @@ internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, long
         return Task.CompletedTask;
     }
 
-    public static void WriteAll(Utf8JsonWriter writer, ReadOnlySpan<byte> name, IReadOnlyList<QueueMessage> messages, LeaseCalendar calendar)
+    public static void WriteAll(
+        Utf8JsonWriter writer,
+        ReadOnlySpan<byte> name,
+        IReadOnlyList<QueueMessage> messages,
+        LeaseCalendar calendar,
+        long? visibilityMs = null)
     {
         writer.WriteStartArray(name);
         foreach (var message in messages)
         {
-            Write(writer, message, calendar);
+            Write(writer, message, calendar, visibilityMs);
         }
 
         writer.WriteEndArray();
     }
 
-    private static void Write(Utf8JsonWriter writer, QueueMessage message, LeaseCalendar calendar)
+    private static void Write(Utf8JsonWriter writer, QueueMessage message, LeaseCalendar calendar, long? visibilityMs)
     {
         writer.WriteStartObject();
         writer.WriteNumber("id"u8, message.Id);
@@ -59,6 +59,11 @@ internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, long
         writer.WriteString("dedupId"u8, message.DedupId);
         writer.WriteString("enqueuedAt"u8, Times.Of(message.EnqueuedAt));
         writer.WriteString("visibleAt"u8, Times.Of(message.Due!.Value, calendar));
+        if (visibilityMs is { } visibility)
+        {
+            writer.WriteNumber("visibilityMs"u8, visibility);
+        }
+
         writer.WriteEndObject();
     }
 }

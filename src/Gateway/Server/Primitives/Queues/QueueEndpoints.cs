@@ -10,8 +10,18 @@ namespace Quorate.Server.Primitives.Queues;
 internal static class QueueEndpoints
 {
     /// <summary>Not its messages: nobody could agree in time about a queue that is in use.</summary>
+    /// <remarks>Stored approvals contain a hash of this value, so its members must not change.</remarks>
     private static readonly RevisionOf Revision = new((state, name, _) =>
-        state.Queues.Get(name) is { } queue ? new { Created = queue.CreatedAt.ToString(), Settings = QueueViews.Of(queue.Settings), queue.Counters.Purged } : null);
+    {
+        if (state.Queues.Get(name) is not { } queue)
+        {
+            return null;
+        }
+
+        var all = QueueViews.Of(queue.Settings);
+        var settings = new { all.MaxDeliveries, all.VisibilityMs, all.MaxLength, all.MaxBytes, all.Overflow, all.DedupWindowMs };
+        return new { Created = queue.CreatedAt.ToString(), Settings = settings, queue.Counters.Purged };
+    });
 
     public static void Map(IEndpointRouteBuilder routes)
     {
