@@ -28,8 +28,7 @@ internal sealed class CallerAccess(ConfigFile file, GatewayConfig gateway)
         _ when id == Account => "is your own account",
         _ when id == FirstAccount => GatewayConfig.BuiltIn,
         _ when id.Section == Roles && NewRoles.Contains(id.Name) => "is one of your own roles",
-        _ when id.Section == Queues && !gateway.EmptyQueues.ContainsKey(id) => "has messages",
-        _ => null,
+        _ => gateway.InUse.GetValueOrDefault(id),
     };
 
     /// <summary>Reports the changes that would take a permission from the caller.</summary>

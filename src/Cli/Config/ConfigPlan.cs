@@ -34,6 +34,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
             await plan.CompareAsync(id, given);
         }
 
+        await plan.Gateway.FindUnfinishedRunsAsync(file.Objects.ContainsKey);
         plan.FindDeletions();
         return plan;
     }

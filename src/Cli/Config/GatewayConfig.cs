@@ -36,8 +36,11 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     /// <summary>The overrides that match no object.</summary>
     public HashSet<ObjectId> Unmatched { get; } = [];
 
-    /// <summary>The queues without a message, each with the revision that a later message would change.</summary>
+    /// <summary>The queues that are not in use, each with the revision that a later message would change.</summary>
     public Dictionary<ObjectId, long> EmptyQueues { get; } = [];
+
+    /// <summary>The queues and workflows that an application needs, each with the reason.</summary>
+    public Dictionary<ObjectId, string> InUse { get; } = [];
 
     public static async Task<GatewayConfig> ReadAsync(
         QuorateClient client, IReadOnlyList<ConfigSection> sections, CancellationToken stop)
@@ -75,6 +78,24 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         id.Section == Roles && !Objects.ContainsKey(id) && RoleView.OfDeveloper(id.Name) is not null
             ? BuiltIn
             : ReadOnly.GetValueOrDefault(id);
+
+    /// <summary>Adds the workflows with an unfinished run to <see cref="InUse"/>. Each costs up to three searches.</summary>
+    /// <param name="isKept">The objects that need no search, because they are not deleted.</param>
+    public async Task FindUnfinishedRunsAsync(Func<ObjectId, bool> isKept)
+    {
+        string[] unfinished = [RunStatuses.Running, RunStatuses.Compensating, RunStatuses.Stuck];
+        foreach (var id in Stored(Workflows).Where(id => !isKept(id)))
+        {
+            foreach (var status in unfinished.TakeWhile(_ => !InUse.ContainsKey(id)))
+            {
+                var runs = await client.ListRunsOfAsync(id.Name, status, limit: 1, null, null, null, null, stop);
+                if (runs.Items.Count > 0)
+                {
+                    InUse[id] = "has unfinished runs";
+                }
+            }
+        }
+    }
 
     private static ExitException Denied(ConfigSection section, string? cause) => new(
         Exit.Denied,
@@ -217,7 +238,15 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         {
             var id = new ObjectId(Queues, queue.Name);
             Add(id, queue.Configuration, queue.Revision);
-            if (queue is { Ready: 0, Delayed: 0, InFlight: 0, Dead: 0, ContentRevision: { } revision })
+            if (queue is not { Ready: 0, Delayed: 0, InFlight: 0, Dead: 0, ContentRevision: { } revision })
+            {
+                InUse[id] = "has messages";
+            }
+            else if (queue.Consumers.Count > 0)
+            {
+                InUse[id] = "has had a consumer in the last 10 minutes";
+            }
+            else
             {
                 EmptyQueues[id] = revision;
             }
@@ -228,9 +257,17 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     {
         var workflows = await Answers.AllAsync(
             cursor => client.ListWorkflowsAsync(limit: Answers.PageSize, cursor: cursor, cancellation: stop));
+        var taskQueues = await Answers.AllAsync(
+            cursor => client.ListTaskQueuesAsync(limit: Answers.PageSize, cursor: cursor, cancellation: stop));
+        var attended = taskQueues.Where(queue => queue.WorkerCount > 0).Select(queue => queue.Name).ToHashSet();
         foreach (var workflow in workflows)
         {
             var id = new ObjectId(Workflows, workflow.Name);
+            if (workflow.Steps.Any(step => step.Queue is { } queue && attended.Contains(queue)))
+            {
+                InUse[id] = "has workers";
+            }
+
             Add(id, workflow, workflow.Revision);
             WorkflowSteps.RemoveDefaults(workflow.Name, Objects[id]);
         }

@@ -75,11 +75,15 @@ public static class QuorateExtensions
         return builder;
     }
 
-    /// <summary>Healthy while one of the gateways answers and has a quorum. Degraded while settings cannot be loaded.</summary>
+    /// <summary>
+    /// Healthy while one of the gateways answers and has a quorum. Degraded while settings cannot be loaded, or a handler
+    /// cannot receive work.
+    /// </summary>
     /// <param name="timeout">Default 5 s.</param>
     public static IHealthChecksBuilder AddQuorate(this IHealthChecksBuilder builder, string name = "quorate", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null, TimeSpan? timeout = null) =>
         builder.Add(new HealthCheckRegistration(name, provider => new QuorateHealthCheck(
-            ClientOf(provider), provider.GetService<IConfiguration>(), timeout ?? TimeSpan.FromSeconds(5)), failureStatus, tags));
+            ClientOf(provider), provider.GetService<IConfiguration>(), provider.GetService<HandlerHost>(),
+            timeout ?? TimeSpan.FromSeconds(5)), failureStatus, tags));
 
     internal static QuorateClient ClientOf(IServiceProvider provider) =>
         provider.GetService<QuorateClient>()

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Quorate.Extensions;
 
-internal sealed class QuorateHealthCheck(QuorateClient client, IConfiguration? configuration, TimeSpan timeout) : IHealthCheck
+internal sealed class QuorateHealthCheck(
+    QuorateClient client, IConfiguration? configuration, HandlerHost? handlers, TimeSpan timeout) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
@@ -21,6 +22,7 @@ internal sealed class QuorateHealthCheck(QuorateClient client, IConfiguration? c
     {
         await client.RequireReadyAsync(cancellation);
         var failures = KeyConfigurationProvider.Within(configuration).Select(settings => settings.Failure).OfType<string>().ToList();
+        failures.AddRange(handlers?.Failures ?? []);
         if (failures.Count > 0)
         {
             return HealthCheckResult.Degraded(string.Join(' ', failures));

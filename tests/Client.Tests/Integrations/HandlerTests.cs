@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orders;
@@ -85,6 +86,38 @@ public sealed class HandlerTests
         await ClientOf(host).CancelRunAsync("w", "1");
 
         Assert.Equal(RunStatuses.Stuck, (await ClientOf(host).WatchRunAsync("w", "1").LastAsync()).Status);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task DeletedQueue_DegradesTheHealth_AndIsCreatedAgain()
+    {
+        using var host = await StartAsync(services => services.AddQueueHandler<Waiting>("q").AddHealthChecks().AddQuorate());
+        var health = host.Services.GetRequiredService<HealthCheckService>();
+        await Eventually.HoldsAsync(async () => (await ClientOf(host).GetQueueAsync("q")).Waiting > 0);
+
+        await ClientOf(host).DeleteQueueAsync("q");
+
+        await Eventually.HoldsAsync(async () =>
+            (await health.CheckHealthAsync()).Entries["quorate"] is { Status: HealthStatus.Degraded } entry
+            && entry.Description!.Contains("'q'", StringComparison.Ordinal));
+        await host.Services.GetRequiredService<QuorateSender>().SendAsync("q", new Order("a", 1));
+        await Eventually.HoldsAsync(() => _probe.Handlers.Count == 1);
+        await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
+        Assert.False(host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
+        _probe.Release.SetResult();
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task DeletedWorkflow_IsWrittenAgain_ByTheNextStart()
+    {
+        using var host = await StartAsync(services => services.AddWorkflow("w", new([new("a")])));
+        await ClientOf(host).DeleteWorkflowAsync("w");
+
+        await host.Services.GetRequiredService<QuorateSender>().StartRunAsync("w", "1", 7);
+
+        Assert.Equal("a", Assert.Single((await ClientOf(host).GetRunAsync("w", "1")).Steps).Name);
         await host.StopAsync();
     }
 

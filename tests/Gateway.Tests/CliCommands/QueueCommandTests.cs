@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Quorate.Gateway.Tests.CliCommands;
 
 [Collection(CommandGateway.Name)]
@@ -30,6 +32,34 @@ public sealed class QueueCommandTests(CommandGateway fixture) : CommandTestBase(
 
         await OutputOfAsync("queue resume ops/b");
         Assert.False((await Client.GetQueueAsync("ops/b")).IsPaused);
+    }
+
+    [Fact]
+    public async Task Prune_KeepsTheQueuesAndWorkflowsThatAreInUse()
+    {
+        await using var gateway = await ClusterFixture.StartAsync("--nodes=1");
+        foreach (var name in new[] { "used", "running", "unused" })
+        {
+            (await gateway.Api.PutAsync(Routes.Queue(name), "{}")).Ok();
+            (await gateway.Api.PutAsync(Routes.Workflow(name), """{"steps":[{"name":"a"}]}""")).Ok();
+        }
+
+        (await gateway.Api.PostAsync($"{Routes.Queue("used")}/dequeue", "{}")).Ok();
+        await gateway.Api.PostAsync($"{Routes.Workflow("running")}/runs", "{}");
+        using var stop = new CancellationTokenSource();
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        var client = new QuorateClient(http);
+        var worker = client.WorkAsync("used", (_, _) => Task.FromResult<JsonElement?>(null), new(), stop.Token);
+        await Eventually.HoldsAsync(async () => (await client.ListTaskQueuesAsync()).Items.Any(queue => queue.WorkerCount > 0));
+        await File.WriteAllTextAsync(Source, "queues: {}\nworkflows: {}");
+
+        var pruned = await gateway.QuorateAsync($"config apply --prune '{Source}'");
+
+        Assert.Contains("It has had a consumer", pruned.Errors);
+        Assert.Equal(["used"], (await client.ListQueuesAsync()).Items.Select(queue => queue.Name));
+        Assert.Equal(["running", "used"], (await client.ListWorkflowsAsync()).Items.Select(workflow => workflow.Name));
+        await stop.CancelAsync();
+        await worker;
     }
 
     [Fact]

@@ -19,6 +19,7 @@ internal sealed class KeyConfigurationProvider(
     private (QuorateClient Client, IDisposable? Owned)? _connection;
     private IDisposable? _hosts;
     private ErrorReporter? _errors;
+    private CancellationToken _hostStopping;
     private volatile bool _isStarted;
 
     /// <summary>Null if the provider loads at once.</summary>
@@ -100,6 +101,7 @@ internal sealed class KeyConfigurationProvider(
             OnReload();
         }
 
+        _hostStopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var logger = Client.Logger ?? host.Services.GetService<ILoggerFactory>()?.CreateLogger(QuorateTelemetry.Name);
         _errors = Client.WithLogger(logger).ReporterFor(Activity, failed);
     }
@@ -137,6 +139,12 @@ internal sealed class KeyConfigurationProvider(
 
     private void Report(Exception error)
     {
+        // A cluster in memory stops before the configuration is disposed.
+        if (_hostStopping.IsCancellationRequested)
+        {
+            return;
+        }
+
         // A watch resumes after an outage without a message, which could clear the failure. The health check reports outages.
         if (!Calls.IsOutage(error) || error is QuorateException { AwaitsNewToken: true })
         {

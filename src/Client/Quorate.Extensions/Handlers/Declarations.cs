@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Quorate.Extensions;
 
-/// <summary>Creates the queues and writes the workflows that the application has registered. Each is done once.</summary>
+/// <summary>Creates the queues and writes the workflows that the application has registered.</summary>
 internal sealed class Declarations(
     IServiceProvider services, IEnumerable<HandlerRegistration> handlers, IEnumerable<WorkflowRegistration> workflows)
 {
@@ -28,7 +28,7 @@ internal sealed class Declarations(
     /// <summary>Creates a queue that the application consumes. An existing queue keeps its settings.</summary>
     public async Task EnsureQueueAsync(string queue, CancellationToken cancellation)
     {
-        if (_queues.ContainsKey(queue) || !handlers.Any(handler => handler.Step is null && handler.Queue == queue))
+        if (_queues.ContainsKey(queue) || !Consumes(queue))
         {
             return;
         }
@@ -39,6 +39,25 @@ internal sealed class Declarations(
         }
 
         _queues[queue] = true;
+    }
+
+    public bool Consumes(string queue) => handlers.Any(handler => handler.Step is null && handler.Queue == queue);
+
+    /// <summary>Makes the next use create the queue again, if it has been deleted.</summary>
+    public void ForgetQueue(string queue) => _queues.TryRemove(queue, out _);
+
+    /// <summary>Makes the next use write the workflow again, if it has been deleted since this process wrote it.</summary>
+    /// <returns>Whether it has been deleted. A version that has only become too old must not replace the current one.</returns>
+    public async Task<bool> ForgetDeletedWorkflowAsync(string workflow, long version, CancellationToken cancellation)
+    {
+        var current = await _client.GetWorkflowAsync(workflow, cancellation).OrNullAsync();
+        if (current?.Version >= version)
+        {
+            return false;
+        }
+
+        _versions.TryRemove(new(workflow, version));
+        return true;
     }
 
     /// <returns>Null if the application has not registered the workflow.</returns>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -10,11 +11,18 @@ internal sealed class HandlerHost(
     IServiceProvider services, IEnumerable<HandlerRegistration> handlers, Declarations declarations,
     IOptions<QuorateJson> json, ILoggerFactory loggers) : BackgroundService, IHostedLifecycleService
 {
+    /// <summary>Long enough that a rejected token does not use up the address's attempts to sign in.</summary>
+    private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(5);
+
     private readonly QuorateClient _client = QuorateExtensions.ClientOf(services);
+    private readonly ConcurrentDictionary<HandlerRegistration, string> _failures = new();
 
     // Neither has a timer, so neither needs to be disposed.
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _abort = new();
+
+    /// <summary>One sentence for each handler that receives no work.</summary>
+    public IEnumerable<string> Failures => _failures.Values;
 
     private ErrorReporter Errors => _client.ReporterFor("Declaring the queues and workflows");
 
@@ -58,33 +66,65 @@ internal sealed class HandlerHost(
             return;
         }
 
-        await Task.WhenAll(handlers.Select(handler => RunAsync(handler, stop)));
+        await Task.WhenAll(handlers.Select(handler => KeepRunningAsync(handler, stop.Token)));
     }
 
-    /// <summary>A loop that fails stops the others, so that the host learns of its error.</summary>
-    private async Task RunAsync(HandlerRegistration handler, CancellationTokenSource stop)
+    /// <summary>A deleted queue or a missing permission affects one handler, and must not stop the application.</summary>
+    private async Task KeepRunningAsync(HandlerRegistration handler, CancellationToken stop)
     {
         var client = _client.WithLogger(loggers.CreateLogger(handler.Handler));
+        var activity = $"Receiving from '{handler.Queue}'";
+        var errors = client.ReporterFor(activity, handler.Options.OnError);
+        while (!stop.IsCancellationRequested)
+        {
+            var loop = RunAsync(client, handler, stop);
+
+            // A loop does not report its start, but one that cannot work fails at its first request.
+            await Task.WhenAny(loop, Task.Delay(Calls.Pause, stop));
+            if (!loop.IsCompleted)
+            {
+                _failures.TryRemove(handler, out _);
+            }
+
+            try
+            {
+                await loop;
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (QuorateException error)
+            {
+                _failures[handler] = $"{activity} failed: {error.Message}";
+                errors.Report(error);
+                declarations.ForgetQueue(handler.Queue);
+                await Task.Delay(RestartPause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private async Task RunAsync(QuorateClient client, HandlerRegistration handler, CancellationToken stop)
+    {
         var options = handler.Options with
         {
             Steps = handler.Step is null ? null : [handler.Step],
             FinishOnStop = true,
             Abort = _abort.Token,
         };
-        try
+        if (handler.Step is not null)
         {
-            if (handler.Step is null)
-            {
-                await client.ConsumeAsync(handler.Queue, (message, cancel) => HandleAsync(handler, message, cancel), options, stop.Token);
-            }
-            else
-            {
-                await client.WorkAsync(handler.Queue, (task, cancel) => ExecuteAsync(handler, task, cancel), options, stop.Token);
-            }
+            await client.WorkAsync(handler.Queue, (task, cancel) => ExecuteAsync(handler, task, cancel), options, stop);
+            return;
         }
-        finally
+
+        await Outages.OutlastAsync(DeclareAsync, stop, Errors.Report);
+        await client.ConsumeAsync(handler.Queue, (message, cancel) => HandleAsync(handler, message, cancel), options, stop);
+
+        async Task<bool> DeclareAsync(CancellationToken cancel)
         {
-            await stop.CancelAsync();
+            await declarations.EnsureQueueAsync(handler.Queue, cancel);
+            return true;
         }
     }
 

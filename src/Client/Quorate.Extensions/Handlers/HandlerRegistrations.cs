@@ -46,7 +46,8 @@ public static class HandlerRegistrations
     {
         services.AddLogging().AddOptions().TryAddSingleton<Declarations>();
         services.TryAddSingleton(provider => new QuorateSender(provider));
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HandlerHost>());
+        services.TryAddSingleton<HandlerHost>();
+        services.AddHostedService(provider => provider.GetRequiredService<HandlerHost>());
         return services;
     }
 

@@ -21,9 +21,22 @@ public sealed class QuorateSender
     public async Task<EnqueuedMessageView> SendAsync<T>(
         string queue, T message, string? dedupId = null, TimeSpan? delay = null, CancellationToken cancellation = default)
     {
-        await _declarations.EnsureQueueAsync(queue, cancellation);
         var body = new NewQueueMessage(_json.Write(message), DelayMs: (long?)delay?.TotalMilliseconds, DedupId: dedupId);
-        return (await _client.EnqueueAsync(queue, [body], cancellation: cancellation)).Messages[0];
+        try
+        {
+            return await EnqueueAsync();
+        }
+        catch (QuorateException error) when (error.Code == ErrorCodes.QueueNotFound && _declarations.Consumes(queue))
+        {
+            _declarations.ForgetQueue(queue);
+            return await EnqueueAsync();
+        }
+
+        async Task<EnqueuedMessageView> EnqueueAsync()
+        {
+            await _declarations.EnsureQueueAsync(queue, cancellation);
+            return (await _client.EnqueueAsync(queue, [body], cancellation: cancellation)).Messages[0];
+        }
     }
 
     /// <summary>Starts the version that <c>AddWorkflow</c> has registered, or otherwise the current one.</summary>
@@ -34,6 +47,23 @@ public sealed class QuorateSender
         {
             Version = await _declarations.VersionOfAsync(workflow, cancellation),
         };
+        try
+        {
+            return await _client.StartRunAsync(workflow, request, cancellation: cancellation);
+        }
+        catch (QuorateException error) when (request.Version is { } version && IsUnknownVersion(error))
+        {
+            var isDeleted = await _declarations.ForgetDeletedWorkflowAsync(workflow, version, cancellation);
+            if (!isDeleted)
+            {
+                throw;
+            }
+        }
+
+        request = request with { Version = await _declarations.VersionOfAsync(workflow, cancellation) };
         return await _client.StartRunAsync(workflow, request, cancellation: cancellation);
     }
+
+    private static bool IsUnknownVersion(QuorateException error) =>
+        error.Code == ErrorCodes.WorkflowNotFound || error.Problem.Field == "version";
 }
