@@ -158,6 +158,24 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Primary_ThatReturnsEmpty_ConflictsWithItsPromotedReplica()
+    {
+        await using var primary = await RedisServer.StartAsync("enable-debug-command local");
+        await using var replica = await RedisServer.StartAsync($"replicaof 127.0.0.1 {primary.Port}");
+        await Eventually.HoldsAsync(async () => (await replica.SayAsync("INFO replication")).Contains("master_link_status:up"));
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{primary.Address}");
+        await system.RowsAsync<SystemMember>(rows => rows.Count == 2);
+
+        // Redis then has no trace of its former replication stream, as after a restart without persistence.
+        await replica.SayAsync("REPLICAOF NO ONE");
+        await primary.SayAsync("DEBUG CHANGE-REPL-ID");
+        await primary.SayAsync("SET lock:seen me");
+
+        await system.RowsAsync<SystemLock>(rows => rows.Count == 1);
+        await system.RowsAsync<SystemConflict>(rows => rows is [{ Type: "two_primaries" }]);
+    }
+
+    [RedisFact]
     public async Task Sentinel_WithSeveralNames_KeepsTheirKeysApart_AndShowsOneThatWasNeverReached()
     {
         await using var shop = await RedisServer.StartAsync();

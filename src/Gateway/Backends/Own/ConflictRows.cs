@@ -49,6 +49,7 @@ internal sealed class ConflictRows(ClusterClient cluster)
         {
             System = SystemView.Own,
             ConflictId = conflict.Id,
+            Collection = conflict.Collection,
             DetectedAt = detectedAt,
         };
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Quorate.Gateway.Backends.Adapters;
 using Quorate.Logs.Connections;
@@ -23,6 +24,11 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
 
     private const int ChannelsPerRequest = 1000;
 
+    private const int MaxEnds = 20_000;
+
+    private static readonly TimeSpan EndTolerance = TimeSpan.FromMilliseconds(250);
+
+    private readonly ConcurrentDictionary<(string Server, string Key), DateTimeOffset> _ends = new();
     private readonly KeyPatterns _patterns = new(EntriesOf(address));
 
     /// <summary>The prefixes and globs of the keys of locks.</summary>
@@ -123,10 +129,32 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
         ];
         return [.. from each in locks.Zip(await redis.EachAsync(server, "PTTL", [.. strings, .. hashes]))
                    where each.First.Holders is [var holder, ..] && (long?)each.Second >= -1 && !DistributedLocks.IsWaitingWriter(each.First.Name, holder)
-                   select each.First with { ExpiresAt = redis.EndOf(each.Second) }];
+                   select each.First with { ExpiresAt = StableEndOf(server, each.First.Name, each.Second) }];
 
         long? WaitersOf(string key, long? inQueue) =>
             inQueue > 0 ? inQueue : subscribers?[LockChannel + Tagged(key)].Concat(subscribers[ReadWriteChannel + Tagged(key)]).Sum();
+    }
+
+    /// <summary>The time of a reply varies, which must not make an untouched lock appear changed at each poll.</summary>
+    private DateTimeOffset? StableEndOf(RedisNode server, string key, RedisResult ttlMs)
+    {
+        if (redis.EndOf(ttlMs) is not { } end)
+        {
+            return null;
+        }
+
+        if (_ends.TryGetValue((server.Address, key), out var known) && (end - known).Duration() < EndTolerance)
+        {
+            return known;
+        }
+
+        if (_ends.Count >= MaxEnds)
+        {
+            _ends.Clear();
+        }
+
+        _ends[(server.Address, key)] = end;
+        return end;
     }
 
     [GeneratedRegex(@":[0-9a-f-]+:[0-9]+\z")]

@@ -1,7 +1,8 @@
 namespace Quorate.Gateway.Backends.Redis;
 
 /// <summary>One Redis server or sentinel, as of the last poll.</summary>
-internal sealed class RedisNode(string address)
+/// <param name="mayBeIndependent">Whether the system can be a RedLock, whose servers are all primaries.</param>
+internal sealed class RedisNode(string address, bool mayBeIndependent = true)
 {
     public string Address => address;
 
@@ -13,6 +14,9 @@ internal sealed class RedisNode(string address)
 
     /// <summary><see cref="RedisServers.MissesAt"/> when <see cref="Info"/> was read.</summary>
     public long OwnMisses { get; set; }
+
+    /// <summary>The replication id before the last restart that this gateway has seen.</summary>
+    public string? FormerStream { get; set; }
 
     public bool IsUp { get; set; }
 
@@ -122,9 +126,21 @@ internal sealed class RedisNode(string address)
     /// <summary>Both lead the same slots, the same name at Sentinel, or what was once the same stream of replication.</summary>
     public bool Rivals(RedisNode other) => IsCluster
         ? Slots.Any(own => other.Slots.Any(its => own.First <= its.Last && its.First <= own.Last))
-        : (Watched is not null && Watched == other.Watched) || Streams().Intersect(other.Streams()).Any();
+        : (Watched is not null && Watched == other.Watched) || Streams().Intersect(other.Streams()).Any()
+            || Succeeded(other) || other.Succeeded(this);
 
     /// <summary>The current and the previous replication id.</summary>
     public IEnumerable<string?> Streams() =>
         new[] { this["master_replid"], this["master_replid2"] }.Where(id => id?.Trim('0').Length > 0);
+
+    /// <summary>Whether this server was promoted in place of the other, which has since restarted without its data.</summary>
+    private bool Succeeded(RedisNode other)
+    {
+        if (Watched is not null || other.Watched is not null || Streams().Skip(1).FirstOrDefault() is not { } inherited)
+        {
+            return false;
+        }
+
+        return !mayBeIndependent || inherited == other.FormerStream;
+    }
 }

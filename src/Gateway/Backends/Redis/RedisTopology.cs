@@ -235,7 +235,7 @@ internal sealed partial class RedisTopology(ConnectionString address, RedisServe
 
     private RedisNode Meet(string host, Reading reading)
     {
-        var server = _servers.GetValueOrDefault(host) ?? new RedisNode(host);
+        var server = _servers.GetValueOrDefault(host) ?? new RedisNode(host, mayBeIndependent: address.Hosts.Count > 1);
         server.NamedAt = reading.At;
         if (_servers.Count < MaxServers)
         {
@@ -256,7 +256,13 @@ internal sealed partial class RedisTopology(ConnectionString address, RedisServe
 
     private async Task AskAboutAsync(RedisNode server, Reading reading)
     {
-        server.Info = await InfoOfAsync(server, reading);
+        var info = await InfoOfAsync(server, reading);
+        if (info.GetValueOrDefault("run_id") != server["run_id"])
+        {
+            server.FormerStream = server["master_replid"];
+        }
+
+        server.Info = info;
         server.OwnMisses = redis.MissesAt(server.Address);
         (server.IsUp, server.NamedAt) = (true, reading.At);
         if (server.Role == "sentinel")

@@ -39,7 +39,11 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
             SystemFacets.Queues => past.Queues.Select(each => new SystemQueue(each.Name, "queue", Unknown, each.Ready, null))
                 .Concat(past.JobQueues.Select(each => new SystemQueue(each.Name, "queue", Unknown, each.Ready, null) { System = each.System })),
             SystemFacets.Conflicts => past.Conflicts.Select(each =>
-                new SystemConflict($"{each.Collection}/{each.Key}", "document", Unknown, each.Regions) { ConflictId = each.Id }),
+                new SystemConflict($"{each.Collection}/{each.Key}", "document", Unknown, each.Regions)
+                {
+                    ConflictId = each.Id,
+                    Collection = each.Collection,
+                }),
             _ => [],
         };
         var located = rows.Select(row => row with { System = row.System is "" ? SystemView.Own : row.System, Region = region });

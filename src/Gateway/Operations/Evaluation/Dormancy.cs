@@ -18,6 +18,14 @@ internal sealed class Dormancy(HealthEvaluation evaluation)
     private readonly Dictionary<string, int> _wouldBeQuiet =
         evaluation.Dormant.Where(each => !each.IsQuiet).CountBy(each => each.Problem.Target.System).ToDictionary();
 
+    /// <summary>A stream or topic has the problems of the groups that read it.</summary>
+    private readonly ILookup<(string? Facet, string? Row), Verdict> _firing = (
+        from verdict in evaluation.Judged
+        where verdict is { Fires: true, Problem.Target.IsAttached: true }
+        let target = verdict.Problem.Target
+        from place in new[] { PlaceOf(verdict.Problem), (SystemFacets.Queues, target.Rule is null ? target.SourceRow : null) }
+        select (Place: place, Verdict: verdict)).ToLookup(each => each.Place, each => each.Verdict);
+
     public HealthEvaluation Evaluation => evaluation;
 
     /// <returns>Null if no row has a dormant problem.</returns>
@@ -85,22 +93,30 @@ internal sealed class Dormancy(HealthEvaluation evaluation)
         return system.DormantAfterMs is not > 0 || isDisabled || seen?.ReadAt is not null;
     }
 
-    /// <summary>The view of a system, in which no dormant row counts as unhealthy.</summary>
+    /// <summary>A row of an attached system with the severity that its list shows, for a count of the troubled rows.</summary>
+    public SystemRow Counted(SystemRow row)
+    {
+        var marked = Mark(row);
+        if (_firing.Count == 0 || !_firing.Contains((SystemFacets.Of(row.GetType()), row.Id)))
+        {
+            return marked;
+        }
+
+        return RowProjector.Project(marked, _firing[(SystemFacets.Of(row.GetType()), row.Id)], isCurrent: true);
+    }
+
+    /// <summary>The view of a system, in which an alerting row counts as troubled, and a dormant row does not.</summary>
     public SystemView ViewOf(SystemPicture system)
     {
         var view = system.View with { WouldBeDormant = _wouldBeQuiet.GetValueOrDefault(system.View.Name) };
-        if (_quiet.Count == 0)
+        if (_quiet.Count == 0 && _firing.Count == 0)
         {
             return view;
         }
 
-        return view with
-        {
-            Troubled = view.Troubled.ToDictionary(facet => facet.Key, facet => facet.Value - Quieted(facet.Key)),
-        };
+        return view with { Troubled = view.Troubled.ToDictionary(facet => facet.Key, facet => TroubledIn(facet.Key)) };
 
-        int Quieted(string facet) =>
-            system.Rows[facet].Count(row => RowSeverities.IsTroubled(row.Severity) && Mark(row).IsDormant);
+        int TroubledIn(string facet) => system.Rows[facet].Count(row => RowSeverities.IsTroubled(Counted(row).Severity));
     }
 
     private static (string? Facet, string? Row) PlaceOf(HealthProblem problem) =>

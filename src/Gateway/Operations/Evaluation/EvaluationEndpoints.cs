@@ -65,7 +65,7 @@ internal static class EvaluationEndpoints
         {
             var picture = systems.Require(name.Value).Picture;
             var dormancy = context.RequestServices.GetRequiredService<RegionEvaluator>().Dormancy;
-            var rows = picture.Rows.SelectMany(facet => facet).Select(dormancy.Mark);
+            var rows = picture.Rows.SelectMany(facet => facet).Select(dormancy.Counted);
             var view = context.Rights().Narrow(dormancy.ViewOf(picture), rows);
             return TypedResults.Ok(view with { Region = context.RequestServices.GetRequiredService<RegionEvaluator>().Id });
         }

@@ -49,7 +49,7 @@ internal sealed class SystemsTopic(IServiceProvider services) : IFedTopic<Page<S
             var counts = views.SelectMany(view => view.Troubled.Values.Append(view.WouldBeDormant)).ToList();
             if (isPolled || !counts.SequenceEqual(_counts))
             {
-                var rows = pictures.SelectMany(each => each.Rows).SelectMany(facet => facet).Select(dormancy.Mark);
+                var rows = pictures.SelectMany(each => each.Rows).SelectMany(facet => facet).Select(dormancy.Counted);
                 _topic.Add(new(new CountedSystems(views, rows), null));
             }
 

@@ -385,6 +385,10 @@ public sealed record SystemConflict(string Name, string Type, string State, IRea
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ConflictId { get; init; }
 
+    /// <summary>The collection of a document conflict, with which its name begins; absent for attached systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Collection { get; init; }
+
     /// <summary>When a document conflict was detected; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? DetectedAt { get; init; }

@@ -132,7 +132,9 @@ public partial class ConflictsPage
             while (cursor is not null);
         }
 
-        return rows.FindAll(row => (row.ConflictId is null ? row.Name : row.Name.Split('/', 2)[^1]).StartsWith(Prefix ?? "", StringComparison.Ordinal));
+        return rows.FindAll(row => KeyOf(row).StartsWith(Prefix ?? "", StringComparison.Ordinal));
+
+        static string KeyOf(SystemConflict row) => row.Name[(row.Collection?.Length + 1 ?? 0)..];
     }
 
     /// <summary>The log is in the order of time, so open conflicts can be beyond its first page. The table ignores them when they appear again.</summary>

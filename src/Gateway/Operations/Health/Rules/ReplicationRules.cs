@@ -52,12 +52,21 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
         where region.Held > 0
         select new Finding(Named(region.Id), new() { Replication = new() { Deletions = region.Held } }, region.Held);
 
-    /// <summary>All regions converge on the same conflicts. Until then, the region with the most counts.</summary>
+    /// <summary>
+    /// All regions converge on the same conflicts. Until then, the region with the most counts. The subject is always the
+    /// first region, because another subject would be another alert.
+    /// </summary>
     [Finds(ProblemKinds.ConflictsOpen)]
-    public static IEnumerable<Finding> OpenConflicts(Facts facts) =>
-        facts.View.Regions.MaxBy(each => each.Conflicts) is { Conflicts: > 0 } region
-        ? [new(Named(region.Id), new() { Replication = new() { Conflicts = region.Conflicts } }, region.Conflicts)]
-        : [];
+    public static IEnumerable<Finding> OpenConflicts(Facts facts)
+    {
+        var conflicts = facts.View.Regions.Select(each => each.Conflicts).DefaultIfEmpty().Max();
+        if (conflicts == 0)
+        {
+            return [];
+        }
+
+        return [new(Named(facts.View.Regions[0].Id), new() { Replication = new() { Conflicts = conflicts } }, conflicts)];
+    }
 
     /// <summary>A replica without lag may be reading from another gateway.</summary>
     [Finds(ProblemKinds.FollowerAway)]

@@ -44,8 +44,9 @@ internal static class Visibility
         { IsElection: true } => rights.Reads(AccessAreas.Elections, row.Name),
         SystemLock => rights.Reads(AccessAreas.Locks, row.Name),
         SystemQueue => rights.Reads(AccessAreas.Queues, row.Name),
-        SystemConflict => row.Name.Split('/', 2) is [var collection, var key]
-            && rights.AllowsDocument(AccessLevels.Read, collection, key),
+        SystemConflict { Collection: { } collection } =>
+            rights.AllowsDocument(AccessLevels.Read, collection, row.Name[(collection.Length + 1)..]),
+        SystemConflict => rights.Reads(AccessAreas.Documents, null) && rights.Reads(AccessAreas.Blobs, null),
         _ => rights.Reads(AccessAreas.Cluster, null),
     };
 
