@@ -62,6 +62,9 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         await redis.SayAsync(FailedJob("bull:new", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
         await system.UntilAsync(async () => (await gateways.Admin.GetProblemsAsync()).FurtherItems?
             .Any(problem => problem.Subject == $"{system.Name}/bull:new") == true);
+        await system.UntilAsync(async () =>
+            await gateways.Admin.GetFacetSummaryAsync(SystemFacets.Queues, system.Name) is { Troubled: > 1 } listed
+            && (await gateways.Admin.GetSystemAsync(system.Name)).Troubled[SystemFacets.Queues] == listed.Troubled);
 
         var doctor = await gateways.Plain.QuorateAsync("doctor");
         Assert.Contains("'bull:new'", doctor.Output);

@@ -74,6 +74,21 @@ public sealed class OverviewReadingTests
         Assert.Equal(notice is null ? 0 : 1, overview.Conflicts.Open);
     }
 
+    [Theory]
+    [InlineData("orders/", true)]
+    [InlineData("orders/docs/", false)]
+    [InlineData("billing/", false)]
+    public void Conflict_BelongsToItsCollection_AlsoWithASlashInItsName(string prefix, bool isVisible)
+    {
+        var conflict = new SystemConflict("orders/docs/1", "document", SystemStates.Conflict, ["eu", "us"])
+        {
+            System = SystemView.Own,
+            Collection = "orders/docs",
+        };
+
+        Assert.Equal(isVisible, new Rights("team", [], [new(AccessAreas.Documents, AccessLevels.Read, prefix)]).Sees(conflict));
+    }
+
     [Fact]
     public void ConflictThatBothRegionsHave_CountsOnce()
     {
