@@ -129,16 +129,16 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
         ];
         return [.. from each in locks.Zip(await redis.EachAsync(server, "PTTL", [.. strings, .. hashes]))
                    where each.First.Holders is [var holder, ..] && (long?)each.Second >= -1 && !DistributedLocks.IsWaitingWriter(each.First.Name, holder)
-                   select each.First with { ExpiresAt = StableEndOf(server, each.First.Name, each.Second) }];
+                   select each.First with { ExpiresAt = StableEndOf(server, each.First.Name, redis.EndOf(each.Second)) }];
 
         long? WaitersOf(string key, long? inQueue) =>
             inQueue > 0 ? inQueue : subscribers?[LockChannel + Tagged(key)].Concat(subscribers[ReadWriteChannel + Tagged(key)]).Sum();
     }
 
     /// <summary>The time of a reply varies, which must not make an untouched lock appear changed at each poll.</summary>
-    private DateTimeOffset? StableEndOf(RedisNode server, string key, RedisResult ttlMs)
+    private DateTimeOffset? StableEndOf(RedisNode server, string key, DateTimeOffset? read)
     {
-        if (redis.EndOf(ttlMs) is not { } end)
+        if (read is not { } end)
         {
             return null;
         }
