@@ -955,6 +955,8 @@ export interface SystemConflict {
   claims: Array<string>;
   /** The id of a document conflict; absent for attached systems. */
   conflictId?: string | null;
+  /** The collection of a document conflict, with which its name begins; absent for attached systems. */
+  collection?: string | null;
   /** When a document conflict was detected; absent for attached systems. */
   detectedAt?: string | null;
   status?: "open" | "automatic" | "overwritten" | "resolved" | "undone" | null;

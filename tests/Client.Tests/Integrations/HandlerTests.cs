@@ -117,7 +117,7 @@ public sealed class HandlerTests
 
         await host.Services.GetRequiredService<QuorateSender>().StartRunAsync("w", "1", 7);
 
-        Assert.Equal("a", Assert.Single((await ClientOf(host).GetRunAsync("w", "1")).Steps).Name);
+        Assert.Equal(RunStatuses.Running, (await ClientOf(host).GetRunAsync("w", "1")).Status);
         await host.StopAsync();
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Quorate.Client;
 
 namespace Quorate.Gateway.Tests.CliCommands;
 

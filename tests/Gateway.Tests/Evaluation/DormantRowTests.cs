@@ -64,7 +64,8 @@ public sealed class DormantRowTests(GuardedFixture gateways)
             .Any(problem => problem.Subject == $"{system.Name}/bull:new") == true);
         await system.UntilAsync(async () =>
             await gateways.Admin.GetFacetSummaryAsync(SystemFacets.Queues, system.Name) is { Troubled: > 1 } listed
-            && (await gateways.Admin.GetSystemAsync(system.Name)).Troubled[SystemFacets.Queues] == listed.Troubled);
+            && (await gateways.Admin.ListSystemsAsync()).Items.Single(each => each.Name == system.Name)
+                .Troubled[SystemFacets.Queues] == listed.Troubled);
 
         var doctor = await gateways.Plain.QuorateAsync("doctor");
         Assert.Contains("'bull:new'", doctor.Output);
