@@ -40,9 +40,12 @@ public sealed class OrdersSampleTests : IAsyncLifetime
         using var stop = new CancellationTokenSource();
         var orders = OrderAsync(stop.Token);
 
+        var first = await Admin.GetWorkflowAsync(Workflow);
         await RollAsync("--Release=2");
 
         // The rollback first ends the runs that have the new step.
+        var second = await Admin.GetWorkflowAsync(Workflow);
+        await Admin.IfMatch(second.Revision!.Value).PutWorkflowAsync(Workflow, new(first.Steps));
         await RollAsync("--Release=2", "--Receipts=false");
         await EventuallyAsync(async () => !(await RunningAsync()).Any(run => run.Version == 2), "the runs of version 2 have ended");
         await RollAsync();
@@ -62,7 +65,7 @@ public sealed class OrdersSampleTests : IAsyncLifetime
             "all orders are handled",
             2 * Condition);
         await AssertOrdersAsync();
-        Assert.Equal(2, (await Admin.GetWorkflowAsync(Workflow)).Version);
+        Assert.Equal(3, (await Admin.GetWorkflowAsync(Workflow)).Version);
         Assert.Single((await Admin.GetElectionAsync("orders/resend")).Waiting);
         Assert.Empty(notifications);
         Assert.DoesNotContain((await Admin.ListAlertsAsync()).Items, alert => alert.Problem.Subject?.StartsWith("orders/", StringComparison.Ordinal) == true);

@@ -9,6 +9,9 @@ internal static class Calls
 {
     private const int MaxNameBytes = 512;
 
+    /// <summary>After a refusal. It is long enough that a rejected token does not use up the address's attempts to sign in.</summary>
+    public static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>A pause before the next attempt, different for each replica.</summary>

@@ -16,6 +16,9 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
     /// <summary>Default: an election.</summary>
     public LeaderPrimitive Primitive { get; init; } = LeaderPrimitive.Election;
 
+    /// <summary>Why this replica cannot campaign; null if it can.</summary>
+    internal string? Failure { get; private set; }
+
     /// <summary>Called once in each term. If it returns early this replica stays the leader; if it throws, that is logged and the next in line leads.</summary>
     /// <param name="term">Its <see cref="LockHandle.Fence"/> guards writes against a leader that was paused.</param>
     /// <param name="stop">The term is about to end, or the host stops. A host that stops keeps the lock until this method has returned.</param>
@@ -28,10 +31,7 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
         {
             while (true)
             {
-                if (await Outages.OutlastAsync(
-                    cancel => StandAsync(candidate, cancel),
-                    stoppingToken,
-                    error => logger.LogWarning("Cannot campaign for {Name}: {Reason}", name, error.Message)) is { } term)
+                if (await CampaignAsync(candidate, stoppingToken) is { } term)
                 {
                     await ServeAsync(term, stoppingToken);
                     await Task.Delay(Calls.Pause, stoppingToken);
@@ -49,6 +49,26 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
         var options = new LockOptions { Ttl = ttl, DriftMargin = ttl / 5, Wait = TimeSpan.FromMilliseconds(Outages.LongPollMs) };
         options.Validate();
         return options;
+    }
+
+    /// <summary>A missing permission must not stop the host, whose other services may still work.</summary>
+    private async Task<LockHandle?> CampaignAsync(Candidacy candidate, CancellationToken stop)
+    {
+        try
+        {
+            var term = await Outages.OutlastAsync(cancel => StandAsync(candidate, cancel), stop, Report);
+            Failure = null;
+            return term;
+        }
+        catch (QuorateException error)
+        {
+            Failure = $"Cannot campaign for '{name}': {error.Message}";
+            Report(error);
+            await Task.Delay(Calls.RestartPause, stop);
+            return null;
+        }
+
+        void Report(Exception error) => logger.LogWarning("Cannot campaign for {Name}: {Reason}", name, error.Message);
     }
 
     private async Task<LockHandle?> StandAsync(Candidacy candidate, CancellationToken cancellation)

@@ -76,14 +76,13 @@ public static class QuorateExtensions
     }
 
     /// <summary>
-    /// Healthy while one of the gateways answers and has a quorum. Degraded while settings cannot be loaded, or a handler
-    /// cannot receive work.
+    /// Healthy while one of the gateways answers and has a quorum. Degraded while the token is rejected, settings cannot be
+    /// loaded, a handler cannot receive work, or a leader service cannot campaign.
     /// </summary>
     /// <param name="timeout">Default 5 s.</param>
     public static IHealthChecksBuilder AddQuorate(this IHealthChecksBuilder builder, string name = "quorate", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null, TimeSpan? timeout = null) =>
         builder.Add(new HealthCheckRegistration(name, provider => new QuorateHealthCheck(
-            ClientOf(provider), provider.GetService<IConfiguration>(), provider.GetService<HandlerHost>(),
-            timeout ?? TimeSpan.FromSeconds(5)), failureStatus, tags));
+            ClientOf(provider), provider, timeout ?? TimeSpan.FromSeconds(5)), failureStatus, tags));
 
     internal static QuorateClient ClientOf(IServiceProvider provider) =>
         provider.GetService<QuorateClient>()

@@ -109,15 +109,21 @@ public sealed class HandlerTests
         await host.StopAsync();
     }
 
-    [Fact]
-    public async Task DeletedWorkflow_IsWrittenAgain_ByTheNextStart()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task DeletedWorkflow_IsWrittenAgain_ByTheNextStart(bool isDefinedByAnother)
     {
         using var host = await StartAsync(services => services.AddWorkflow("w", new([new("a")])));
         await ClientOf(host).DeleteWorkflowAsync("w");
+        if (isDefinedByAnother)
+        {
+            await ClientOf(host).PutWorkflowAsync("w", new([new("b")]));
+        }
 
         await host.Services.GetRequiredService<QuorateSender>().StartRunAsync("w", "1", 7);
 
-        Assert.Equal(RunStatuses.Running, (await ClientOf(host).GetRunAsync("w", "1")).Status);
+        Assert.Equal("a", Assert.Single((await ClientOf(host).GetRunAsync("w", "1")).Steps).Definition.Name);
         await host.StopAsync();
     }
 

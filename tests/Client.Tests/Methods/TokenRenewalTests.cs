@@ -81,6 +81,41 @@ public sealed class TokenRenewalTests(MethodGateway shared) : MethodTestBase(sha
         Assert.Equal(2, builder.Configuration.GetValue<int>("Flag"));
     }
 
+    [Fact]
+    public async Task RevokedToken_DegradesTheHealthCheck_UntilItIsReplaced()
+    {
+        var first = await IssueAsync();
+        var builder = Host.CreateEmptyApplicationBuilder(new());
+        builder.Services.AddQuorate(Connection).AddHealthChecks().AddQuorate();
+        using var host = builder.Build();
+        var health = host.Services.GetRequiredService<HealthCheckService>();
+
+        await Client.RevokeTokenAsync(first);
+        await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Degraded);
+
+        await IssueAsync();
+        await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task LeaderService_WithoutItsPermission_KeepsItsHost_AndLeadsOnceItHasIt()
+    {
+        await IssueAsync();
+        await Client.PutAccountAsync(Name, ["metrics"]);
+        var builder = Host.CreateEmptyApplicationBuilder(new());
+        builder.Services.AddQuorate(Connection).AddLeaderService<Idle>(Name).AddHealthChecks().AddQuorate();
+        using var host = builder.Build();
+        var health = host.Services.GetRequiredService<HealthCheckService>();
+
+        await host.StartAsync();
+        await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Degraded);
+        await Client.PutAccountAsync(Name, ["developer"]);
+
+        await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
+        Assert.NotNull((await Client.GetElectionAsync(Name)).Leader);
+        await host.StopAsync();
+    }
+
     /// <returns>The token's id.</returns>
     private async Task<string> IssueAsync()
     {
@@ -88,5 +123,10 @@ public sealed class TokenRenewalTests(MethodGateway shared) : MethodTestBase(sha
         var issued = await Client.IssueTokenAsync(Name);
         await File.WriteAllTextAsync(TokenFile, $"\uFEFF{issued.Token}\r\n");
         return issued.Id;
+    }
+
+    private sealed class Idle : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.Delay(Timeout.Infinite, stoppingToken);
     }
 }

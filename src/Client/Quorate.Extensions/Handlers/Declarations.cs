@@ -46,19 +46,12 @@ internal sealed class Declarations(
     /// <summary>Makes the next use create the queue again, if it has been deleted.</summary>
     public void ForgetQueue(string queue) => _queues.TryRemove(queue, out _);
 
-    /// <summary>Makes the next use write the workflow again, if it has been deleted since this process wrote it.</summary>
-    /// <returns>Whether it has been deleted. A version that has only become too old must not replace the current one.</returns>
-    public async Task<bool> ForgetDeletedWorkflowAsync(string workflow, long version, CancellationToken cancellation)
-    {
-        var current = await _client.GetWorkflowAsync(workflow, cancellation).OrNullAsync();
-        if (current?.Version >= version)
-        {
-            return false;
-        }
+    /// <summary>Makes the next use write the workflow again.</summary>
+    public void ForgetWorkflow(string workflow, long version) => _versions.TryRemove(new(workflow, version));
 
-        _versions.TryRemove(new(workflow, version));
-        return true;
-    }
+    /// <returns>Null if the application has not registered the workflow.</returns>
+    public List<string>? StepsOf(string workflow) =>
+        workflows.FirstOrDefault(each => each.Name == workflow)?.Definition.Steps.Select(step => step.Name).ToList();
 
     /// <returns>Null if the application has not registered the workflow.</returns>
     public async Task<long?> VersionOfAsync(string workflow, CancellationToken cancellation)

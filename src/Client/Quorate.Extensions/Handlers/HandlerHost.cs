@@ -11,9 +11,6 @@ internal sealed class HandlerHost(
     IServiceProvider services, IEnumerable<HandlerRegistration> handlers, Declarations declarations,
     IOptions<QuorateJson> json, ILoggerFactory loggers) : BackgroundService, IHostedLifecycleService
 {
-    /// <summary>Long enough that a rejected token does not use up the address's attempts to sign in.</summary>
-    private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(5);
-
     private readonly QuorateClient _client = QuorateExtensions.ClientOf(services);
     private readonly ConcurrentDictionary<HandlerRegistration, string> _failures = new();
 
@@ -99,7 +96,7 @@ internal sealed class HandlerHost(
                 _failures[handler] = $"{activity} failed: {error.Message}";
                 errors.Report(error);
                 declarations.ForgetQueue(handler.Queue);
-                await Task.Delay(RestartPause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(Calls.RestartPause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

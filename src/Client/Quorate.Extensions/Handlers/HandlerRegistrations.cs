@@ -46,8 +46,7 @@ public static class HandlerRegistrations
     {
         services.AddLogging().AddOptions().TryAddSingleton<Declarations>();
         services.TryAddSingleton(provider => new QuorateSender(provider));
-        services.TryAddSingleton<HandlerHost>();
-        services.AddHostedService(provider => provider.GetRequiredService<HandlerHost>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HandlerHost>());
         return services;
     }
 

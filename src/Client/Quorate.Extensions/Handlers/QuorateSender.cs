@@ -46,6 +46,7 @@ public sealed class QuorateSender
         var request = new StartRunRequest(id, _json.Write(input))
         {
             Version = await _declarations.VersionOfAsync(workflow, cancellation),
+            ExpectedSteps = _declarations.StepsOf(workflow),
         };
         try
         {
@@ -53,11 +54,16 @@ public sealed class QuorateSender
         }
         catch (QuorateException error) when (request.Version is { } version && IsUnknownVersion(error))
         {
-            var isDeleted = await _declarations.ForgetDeletedWorkflowAsync(workflow, version, cancellation);
-            if (!isDeleted)
+            // A version that is merely too old must not be written again, because it would replace the current one.
+            var current = await _client.GetWorkflowAsync(workflow, cancellation).OrNullAsync();
+            if (error.Problem.Field == "version" && current?.Version >= version)
             {
-                throw;
+                throw new InvalidOperationException(
+                    $"The cluster no longer retains version {version} of '{workflow}', which this instance has registered.", error);
             }
+
+            // The workflow has been deleted since this instance wrote it.
+            _declarations.ForgetWorkflow(workflow, version);
         }
 
         request = request with { Version = await _declarations.VersionOfAsync(workflow, cancellation) };
@@ -65,5 +71,5 @@ public sealed class QuorateSender
     }
 
     private static bool IsUnknownVersion(QuorateException error) =>
-        error.Code == ErrorCodes.WorkflowNotFound || error.Problem.Field == "version";
+        error.Code == ErrorCodes.WorkflowNotFound || error.Problem.Field is "version" or "expectedSteps";
 }

@@ -48,6 +48,13 @@ public sealed record StartRunRequest([property: Name] string? Id = null, JsonEle
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Version { get; init; }
 
+    /// <summary>
+    /// The names of the steps that the caller expects, in any order. The start is rejected if the version has other steps,
+    /// as it can after the workflow was deleted and defined again.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ExpectedSteps { get; init; }
+
     /// <summary>A W3C <c>traceparent</c>. The run's tasks have it, so that their workers continue the trace.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TraceParent { get; init; }

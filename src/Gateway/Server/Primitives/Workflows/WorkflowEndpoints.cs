@@ -150,6 +150,14 @@ internal static class WorkflowEndpoints
             throw new InvalidArgumentException("version", "'version' must be at least 1.");
         }
 
+        if (request.ExpectedSteps is { } expected
+            && cluster.Peek(state => state.Workflows.Get(name.Value, request.Version)) is { } stored
+            && !expected.ToHashSet().SetEquals(stored.Steps.Select(step => step.Name)))
+        {
+            throw new InvalidArgumentException(
+                "expectedSteps", FormattableString.Invariant($"Version {stored.Version} has other steps than 'expectedSteps'."));
+        }
+
         var start = new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited);
         if (request.TraceParent is not null && !ActivityContext.TryParse(request.TraceParent, null, out _))
         {
