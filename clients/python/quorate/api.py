@@ -1053,6 +1053,8 @@ class StartRunRequest(TypedDict):
     proposals: NotRequired[dict[str, int] | None]
     #: The version of the definition: the current one (default), or one of the 20 before it.
     version: NotRequired[int | None]
+    #: The names of the steps that the caller expects, in any order. The start is rejected if the version has other steps, as it can after the workflow was deleted and defined again.
+    expectedSteps: NotRequired[list[str] | None]
     #: A W3C `traceparent`. The run's tasks have it, so that their workers continue the trace.
     traceParent: NotRequired[str | None]
 

@@ -1851,6 +1851,8 @@ export interface StartRunRequest {
   proposals?: Record<string, number> | null;
   /** The version of the definition: the current one (default), or one of the 20 before it. */
   version?: number | null;
+  /** The names of the steps that the caller expects, in any order. The start is rejected if the version has other steps, as it can after the workflow was deleted and defined again. */
+  expectedSteps?: Array<string> | null;
   /** A W3C `traceparent`. The run's tasks have it, so that their workers continue the trace. */
   traceParent?: string | null;
 }
