@@ -75,6 +75,8 @@ public sealed class ConfigCommandTests
                 kind: webhook
                 address: ${CHANNEL_OPS_ADDRESS}
                 view: shop
+            queues: {}
+            workflows: {}
 
             """, exported.Succeeded());
         Assert.Contains("Not exported: the system fixed comes from the gateway's settings.", exported.Errors);
