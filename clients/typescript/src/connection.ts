@@ -127,7 +127,6 @@ export class Connection {
     if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`url must begin with http:// or https://, but is '${url}'.`);
     checkDurations({ timeoutMs, retryMs });
     this.#token = chooseToken(options.token, options.tokenFile);
-    if (typeof this.#token !== "function") authorizationOf(this.#token); // Throws now, and not in each attempt.
     this.timeoutMs = timeoutMs;
     this.retryMs = retryMs;
     this.#alwaysBigInt = alwaysBigInt;
@@ -181,7 +180,7 @@ export class Connection {
   async #send<T>(method: string, path: string, { body, read, report, staysOpen, probe, windowMs = Infinity, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
     checkDurations({ timeoutMs, retryMs });
-    const request = { method, body, headers: headersOf(options.headers) };
+    const request = { method, body, headers: this.#headersOf(options.headers) };
     if (typeof body === "string") request.headers.set("Content-Type", "application/json");
     if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", encodeHeader("Idempotency-Key", idempotencyKey));
     let end: number | undefined;
@@ -234,7 +233,7 @@ export class Connection {
     const report = reporter(`Watching ${path}`, onError);
     for (let failures = 0; !signal?.aborted; await pause(backOff(failures++), signal)) {
       const [url] = this.#urls;
-      const headers = headersOf(resume());
+      const headers = this.#headersOf(resume());
       const attempt = new Deadline(signal).in(SILENCE_MS);
       try {
         const response = await this.#attempt(url, path, { headers, signal: attempt.signal }, this.#alwaysBigInt);
@@ -267,6 +266,13 @@ export class Connection {
     }
   }
 
+  #headersOf(given: Record<string, string> = {}): Headers {
+    // A token that cannot be sent throws here, where it does not count as a failed attempt.
+    if (typeof this.#token !== "function") authorizationOf(this.#token);
+    const entries = Object.entries(given).filter(([, value]) => value !== undefined);
+    return new Headers(entries.map(([name, value]) => [name, encodeHeader(name, value)]));
+  }
+
   /** Sends a request with the current token, unless it has its own. */
   async #attempt(url: string, path: string, request: HttpRequest, alwaysBigInt: boolean): Promise<Response> {
     const token = this.#token;
@@ -288,11 +294,6 @@ export class Connection {
     if (this.#urls[0] === url) this.#urls.push(this.#urls.shift()!);
     return error;
   }
-}
-
-function headersOf(given: Record<string, string> = {}): Headers {
-  const entries = Object.entries(given).filter(([, value]) => value !== undefined);
-  return new Headers(entries.map(([name, value]) => [name, encodeHeader(name, value)]));
 }
 
 const authorizationOf = (token: string | undefined) => token?.trim() && encodeHeader("Authorization", `Bearer ${token.trim()}`);

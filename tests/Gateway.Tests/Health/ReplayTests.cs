@@ -47,6 +47,7 @@ public sealed class ReplayTests : IAsyncLifetime, IDisposable
         var halfway = _nodes.Cluster.AppliedIndex.Value;
         await Writer.PurgeQueueAsync("orders", new PurgeRequest(MessageStates.Dead));
         await EnqueueAsync(5);
+        await Writer.AcquireLockAsync("last", new("me", TtlMs: 600_000));
         var end = _nodes.Cluster.AppliedIndex;
         await Eventually.HoldsAsync(() => _nodes.Leader.Host!.Status.LastIndex >= end);
         _links.StopAfter(halfway);
@@ -83,7 +84,7 @@ public sealed class ReplayTests : IAsyncLifetime, IDisposable
 
         _links.Resume(gateway.Cluster);
 
-        Assert.Contains("\"ready\":7", (await firstMessage).Payload.GetRawText());
+        Assert.Contains("\"last\"", (await firstMessage).Payload.GetRawText());
         var series = await AwaitAsync(gateway, $"{Routes.Series}?query={Uri.EscapeDataString(Ready)}", "\"max\":7");
         Assert.DoesNotMatch("\"min\":[0-6]", series.Text);
         Assert.DoesNotContain(ProblemKinds.DeadLetters, Sent());
