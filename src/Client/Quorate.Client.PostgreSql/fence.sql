@@ -1,5 +1,5 @@
 -- Concurrent installations would collide in the catalog. The lock lasts until the script's transaction ends.
-SELECT pg_advisory_xact_lock(hashtext('quorate_fence'));
+DO $$ BEGIN PERFORM pg_advisory_xact_lock(hashtext('quorate_fence')); END $$;
 
 -- The newest fencing token seen for each lock, and the function that lets a transaction pass or not.
 CREATE TABLE IF NOT EXISTS quorate_fence (
