@@ -128,7 +128,7 @@ public sealed class HostileCommandProperties
         var session = log.Apply<CommandResult.SessionOpened>(A, new SessionOpen(Hour, "x")).Session.Id;
         Command[] commands =
         [
-            new LockAcquire("x", "x", LockMode.Exclusive, null, 0, session), new ElectionCampaign("x", "x", Json("1"), Hour, null),
+            new LockAcquire("x", "x", LockMode.Exclusive, null, 0, session), new ElectionCampaign("y", "x", Json("1"), Hour, null),
             new BarrierEnter("x", "x", 1000, 600_000, Hour, null), new KvPut("x", null, null, Json("1")), new QueueConfigure("x", QueueSettings.Default),
             new QueueEnqueue("x", [new NewMessage(Json("1"), 0, 0, null, [])]), new QueueDequeue("x", "x", 1, Hour, 0),
             new WorkflowDefine(new Workflow("x", [new WorkflowStep("s", StepKind.Task, [], "x", null, 1, 0, null, [], 0)], null, Hour, 0)),
@@ -140,7 +140,7 @@ public sealed class HostileCommandProperties
         state.LocalMember = A;
         return () => string.Join('\n', (object?[])
         [
-            state.Sessions.Get(session), state.Locks.Get("x")!.Holds.Single(), state.Elections.Get("x")!.Leader, state.Barriers.Get("x")!.Find("x"),
+            state.Sessions.Get(session), state.Locks.Get("x")!.Holds.Single(), state.Elections.Get("y")!.Leader, state.Barriers.Get("x")!.Find("x"),
             state.Kv.Get("x")!.Revision, state.Queues.Get("x")!.Find(MessageState.InFlight, 1), state.Workflows.GetRun("x", "id0")!.Revision,
             state.Access.Get(AccessKind.Account, "x")!.Values.Single(), state.Ledger.Get("x")!.LowBalance, state.Retries.Count,
             state.Consortium.Roster.TotalWeight,

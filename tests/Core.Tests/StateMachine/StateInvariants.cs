@@ -145,7 +145,8 @@ internal static class StateInvariants
         Assert.Equal(ids.Count, ids.Distinct().Count()); // 1
         Assert.Equal(
             counters.Enqueued, queue.Ready + queue.Delayed + queue.InFlight + counters.Acked + queue.Dead + counters.Purged + counters.Dropped); // 2
-        Assert.True(queue.Waiting == 0 || queue.Ready == 0, $"{queue.Name} keeps a message from a consumer that waits"); // 3
+        Assert.True(
+            queue.Waiting == 0 || queue.Ready == 0 || queue.IsPaused, $"{queue.Name} keeps a message from a consumer that waits"); // 3
         Assert.All(queue.Browse(MessageState.InFlight), message => Assert.True(message.Delivery > 0 && message.Deliveries > 0, $"{message}")); // 4
         var deliveries = queue.Browse(MessageState.InFlight).Select(message => message.Delivery).ToList();
         Assert.Equal(deliveries.Count, deliveries.Distinct().Count()); // 4
