@@ -8,7 +8,7 @@ public sealed class QueueCommandTests(CommandGateway fixture) : CommandTestBase(
 {
     private string Source => Path.Combine(Shell.Home, "quorate.yaml");
 
-    [LinuxFact]
+    [LinuxFact(Needs.Shell)]
     public async Task FailedCommands_AreGroupedByError_AndOneGroupIsRedriven()
     {
         await OutputOfAsync("queue create ops/a --max-deliveries 2 --visibility 1h --retry-delay 0s --max-retry-delay 1m");
