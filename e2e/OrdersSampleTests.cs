@@ -66,7 +66,9 @@ public sealed class OrdersSampleTests : IAsyncLifetime
             2 * Condition);
         await AssertOrdersAsync();
         Assert.Equal(3, (await Admin.GetWorkflowAsync(Workflow)).Version);
-        Assert.Single((await Admin.GetElectionAsync("orders/resend")).Waiting);
+        await EventuallyAsync(
+            async () => await Admin.GetElectionAsync("orders/resend") is { Leader: not null, Waiting.Count: 1 },
+            "the candidacy of the killed instance has expired");
         Assert.Empty(notifications);
         Assert.DoesNotContain((await Admin.ListAlertsAsync()).Items, alert => alert.Problem.Subject?.StartsWith("orders/", StringComparison.Ordinal) == true);
         foreach (var port in _ports)

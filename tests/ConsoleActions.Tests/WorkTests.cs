@@ -30,6 +30,21 @@ public sealed class WorkTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
     }
 
     [Fact]
+    public async Task Queue_IsPaused_AndResumed()
+    {
+        await Api.PutQueueAsync(Name, new());
+        await OpenAsync($"/queues/detail?queue={Name}");
+
+        Act("queue-pause");
+        See("queue-resume", "Resume");
+        Assert.True((await Api.GetQueueAsync(Name)).IsPaused);
+
+        Act("queue-resume");
+        See("queue-pause", "Pause");
+        Assert.False((await Api.GetQueueAsync(Name)).IsPaused);
+    }
+
+    [Fact]
     public async Task DuplicateMessage_IsReportedAsNotEnqueued()
     {
         await Api.PutQueueAsync(Name, new());

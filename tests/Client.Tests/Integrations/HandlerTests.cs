@@ -128,6 +128,17 @@ public sealed class HandlerTests
     }
 
     [Fact]
+    public void StepContext_OfAUnitTest_HasTheOutputsOfItsPredecessors()
+    {
+        var outputs = new Dictionary<string, JsonElement> { ["a"] = JsonElement.Parse("14") };
+
+        var context = new StepContext(new("w", "w", "1", "b", false, 1, "key", 1, default, null, outputs, null));
+
+        Assert.Equal(14, context.OutputOf<int>("a"));
+        Assert.Throws<KeyNotFoundException>(() => context.OutputOf<int>("c"));
+    }
+
+    [Fact]
     public void SecondHandler_OfAQueue_IsRejected() => Assert.Throws<InvalidOperationException>(
         () => new ServiceCollection().AddQuorateSender().AddQueueHandler<Waiting>("q").AddQueueHandler<Waiting>("q"));
 

@@ -46,7 +46,12 @@ internal sealed class HostEvents(Action<IHost> built) : IObserver<DiagnosticList
     {
     }
 
-    public void OnError(Exception error)
+    // A diagnostic listener never reports an error.
+    void IObserver<DiagnosticListener>.OnError(Exception error)
+    {
+    }
+
+    void IObserver<KeyValuePair<string, object?>>.OnError(Exception error)
     {
     }
 }
