@@ -29,7 +29,8 @@ public sealed class CoverageTests(GuardedFixture gateways)
         [
             ("-scan", "SCAN at", ["new queues and locks"]),
             ("-info", "INFO at", ["rejected writes"]),
-            ("-xinfo", "XINFO STREAM at", ["1 queue ('orders')", "1 consumer group ('billing')"]),
+            // A poll sends several kinds of XINFO. The permission can end between any two.
+            ("-xinfo", "XINFO ", ["1 queue ('orders')", "1 consumer group ('billing')"]),
             ("resetkeys", "", ["2 queues", "3 job queues", "1 consumer group", "1 lock ('lock:a')"]),
         ];
 
