@@ -222,6 +222,11 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         foreach (var each in rule.Overrides ?? [])
         {
             var id = new ObjectId(Overrides, $"{each.Rule} {each.Match} {each.Subject}");
+            if (each.PayloadsHidden is not null)
+            {
+                throw Denied(Rules, $"The {id} has expected errors, which are payloads that your account may not read.");
+            }
+
             Add(id, each, each.Revision);
             if (each.Status == AlertOverrideStatuses.NoMatch)
             {

@@ -21,6 +21,9 @@ internal interface IJobCatalog
     Task<JobFailures> GroupFailuresAsync(
         string queue, string state, bool byPattern = false, DateTimeOffset? failedSince = null);
 
+    /// <summary>Reads the failed jobs that a poll would compare with expected errors.</summary>
+    Task<Observed.ErrorObservation> ReadErrorsAsync(string queue);
+
     Task<JobFailures> GroupFailuresAsync(JobScope scope, string state, bool byPattern);
 
     Task<JobPage> ListAsync(JobScope scope, JobFilter filter, int limit, string? cursor);

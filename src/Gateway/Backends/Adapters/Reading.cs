@@ -13,6 +13,8 @@ internal sealed class Reading(DateTimeOffset at)
     /// <summary>By the address of each server.</summary>
     public SharedObservations<ServerPast> Servers { get; init; } = new();
 
+    public ObjectSettings Settings { get; set; } = ObjectSettings.Default;
+
     /// <summary>The members, leaders, locks and conflicts. One poll shows their states.</summary>
     public List<SystemRow> Rows { get; } = [];
 

@@ -41,9 +41,7 @@ internal static class KafkaLag
             .Append(IsUnassigned(group, topic.Topic) ? SystemCaveats.NotAssigned : null)
             .OfType<string>().Distinct().ToList();
 
-        // A group without any commit may be stuck, or may store its positions elsewhere.
-        var isUnknown = partitions is [] || !partitions.TrueForAll(logs.IsCurrent)
-            || (caveats.Contains(SystemCaveats.NoCommit) && !partitions.Exists(group.Commits.ContainsKey));
+        var isUnknown = partitions is [] || !partitions.TrueForAll(logs.IsCurrent);
         return new(group.Name, ReaderObservation.Group, topic.Topic, "records", group.Description?.Members, parts)
         {
             IsUnread = isUnknown,
@@ -72,7 +70,8 @@ internal static class KafkaLag
         var atCommit = commit is { } offset ? logs.ProbeAt(partition, offset) : null;
         var deleted = Math.Max(range.Low - (atCommit?.Offset ?? commit ?? range.Low), 0);
         var mayBeMarker = logs.HasTransactions && commit > 0 && atCommit is null && deleted + end - next == 1;
-        return new(partition.Partition, next, end, probe?.Time, commit?.ToString(CultureInfo.InvariantCulture) ?? "none")
+        var cursor = commit?.ToString(CultureInfo.InvariantCulture) ?? PartitionObservation.NoCommit;
+        return new(partition.Partition, next, end, probe?.Time, cursor)
         {
             LaterAt = probe is null && end > next ? logs.TimeAfter(partition, next) : null,
             OpenTransactionAt = isBlocked && next <= range.Stable ? range.Stable : null,

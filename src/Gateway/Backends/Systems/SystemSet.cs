@@ -42,7 +42,6 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private readonly ClusterClient _cluster;
     private readonly ChangeFeed _feed;
     private readonly LastPolicies _policies;
-    private readonly ScheduleStore _schedules;
     private readonly ObservationStore<ReaderStall> _stalls;
     private readonly ObservationStore<ServerPast> _servers;
     private readonly MonitoringFaults _faults;
@@ -58,7 +57,6 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         _time = time;
         _faults = faults;
         _policies = new(region.Cluster);
-        _schedules = new(region.Cluster, time);
         _stalls = new(region.Cluster, "stalls", watch => watch.Tracker.Stalls);
         _servers = new(region.Cluster, "servers", watch => watch.Servers);
         lifetime.ApplicationStopping.Register(() => _stopping.CancelAfter(ShutdownGrace));
@@ -244,7 +242,6 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             await RecordPoliciesAsync(stop);
             await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stop);
             await names.SyncAsync(All.Skip(1)).WaitAsync(stop);
-            await _schedules.SyncAsync(All.Skip(1).ToDictionary(watch => watch.View.Name, watch => watch.Tracker), stop);
             foreach (var watch in All.Skip(1))
             {
                 await _stalls.SyncAsync(watch, stop);
@@ -267,7 +264,6 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     private void Start(SystemWatch watch)
     {
-        _schedules.Connect(watch.View.Name, watch.Tracker);
         _stalls.Connect(watch);
         _servers.Connect(watch);
         Starting?.Invoke(watch);

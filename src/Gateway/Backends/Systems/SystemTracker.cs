@@ -21,14 +21,8 @@ internal sealed class SystemTracker
 
     public SystemMemory Memory => _memory;
 
-    /// <summary>Returns the stored schedule of a reader, by its id.</summary>
-    public Func<string, Schedule?> Stored { get; set; } = _ => null;
-
     /// <summary>By the key of each reader's id.</summary>
     public SharedObservations<ReaderStall> Stalls { get; } = new();
-
-    /// <summary>The longest recent pause of each reader of the last poll, by its id.</summary>
-    public Dictionary<string, Schedule> Observed { get; private set; } = [];
 
     /// <param name="resets">The offsets that operators have set.</param>
     public SystemAssessment Assess(Reading reading, OffsetHistory? resets = null)
@@ -36,10 +30,9 @@ internal sealed class SystemTracker
         lock (_gate)
         {
             var stalls = Stalls.Stored();
-            var stored = new StoredReaders { ScheduleOf = Stored, Stalls = stalls?.Items ?? [], IsReset = IsReset };
+            var stored = new StoredReaders { Stalls = stalls?.Items ?? [], IsReset = IsReset };
             var (memory, assessment) = SystemAssessor.Assess(_memory, reading, stored);
             _memory = memory;
-            Observed = assessment.Readers.ToDictionary(each => each.Reader.Id, each => ScheduleOf(each.Reader));
             Stalls.Offer(stalls, new(reading.At, StallsAfter(reading, assessment, stored)));
             return assessment;
         }
@@ -78,9 +71,6 @@ internal sealed class SystemTracker
         return stalls.OrderByDescending(each => each.Value.Since).ThenBy(each => each.Key, StringComparer.Ordinal)
             .Take(ReaderStall.MaxShared).ToDictionary();
     }
-
-    private Schedule ScheduleOf(ReaderObservation reader) =>
-        _memory.Readers[(reader.Name, reader.Reads)].Longest with { Server = _memory.Server };
 
     private void Change(Func<SystemMemory, SystemMemory> change)
     {

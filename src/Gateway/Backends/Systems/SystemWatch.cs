@@ -69,6 +69,9 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <inheritdoc cref="Reading.Servers"/>
     public SharedObservations<ServerPast> Servers { get; } = new();
 
+    /// <summary>Returns the present settings of the system's objects. Each poll calls it.</summary>
+    public Func<ObjectSettings> Settings { get; set; } = () => ObjectSettings.Default;
+
     /// <summary>The connection string without its secrets; null for our own cluster.</summary>
     public string? MaskedConnection { get; private set; }
 
@@ -156,7 +159,7 @@ internal sealed class SystemWatch : IAsyncDisposable
             : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? watched : unwatched).Ticks, Longest.Ticks));
     }
 
-    /// <summary>Takes over what was learned about the readers before an edit. Call it before the first poll.</summary>
+    /// <summary>Takes over what was observed before an edit. Call it before the first poll.</summary>
     public void Succeed(SystemWatch former)
     {
         if (former.View.Address == View.Address)
@@ -295,7 +298,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <returns>Why the poll failed; null if it succeeded.</returns>
     private async Task<SystemGap?> TryReadAsync()
     {
-        var reading = new Reading(Time.GetUtcNow()) { Checkpoints = _checkpoints, Servers = Servers };
+        var reading = new Reading(Time.GetUtcNow()) { Checkpoints = _checkpoints, Servers = Servers, Settings = Settings() };
         PollRequests.BeginPoll();
         try
         {

@@ -23,11 +23,11 @@ internal static class OverrideEndpoints
     }
 
     /// <summary>
-    /// Creates or changes an override of a built-in rule: another threshold, another delay, or off. With the match
-    /// <c>object</c>, the subject is that of an alert, or a consumer group without its topic. With <c>prefix</c>, it is
+    /// Creates or changes an override of a built-in rule: another threshold, another delay, expected errors, or off.
+    /// With the match <c>object</c>, the subject is that of an alert, or a consumer group without its topic. With <c>prefix</c>, it is
     /// the beginning of such subjects. The response lists the alerts that the override ends.
     /// </summary>
-    private static Execute<AlertOverrideChange> PutAlertOverride(
+    private static async Task<Execute<AlertOverrideChange>> PutAlertOverride(
         SegmentName name, SegmentName match, SegmentName subject, PutAlertOverrideRequest request,
         Precondition precondition, DryRunQuery dryRun, ClusterClient cluster, OverrideStatus status,
         OverridePreview preview, HttpContext context)
@@ -36,6 +36,7 @@ internal static class OverrideEndpoints
             new ProblemResult(AlertNotFound, $"There is no rule '{name.Value}'.") { Field = "name" });
         RequireScope(rule, match.Value, subject.Value);
         RequireValues(rule, request);
+        var expected = ExpectedErrorsOf(rule, subject.Value, request.ExpectedErrors, context);
         var others = rule.Overrides.Where(each => each.Match != match.Value || each.Subject != subject.Value).ToList();
         if (others.Count >= OverrideScope.MaxPerRule && others.Count == rule.Overrides.Count)
         {
@@ -47,6 +48,7 @@ internal static class OverrideEndpoints
         {
             Threshold = request.Threshold,
             ForMs = request.ForMs,
+            ExpectedErrors = expected,
             By = NameOf(context),
             Reason = ReasonHeader.Read(context.Request.Headers),
         };
@@ -56,7 +58,7 @@ internal static class OverrideEndpoints
             WarningHeader.Add(context.Response, "No object matches this override now.");
         }
 
-        var change = preview.Of(rule with { Overrides = [.. others, view] }, view, context.Rights());
+        var change = await preview.OfAsync(rule with { Overrides = [.. others, view] }, view, context);
         var put = PutOf(name, match, subject, written);
         if (dryRun.Value)
         {
@@ -81,16 +83,18 @@ internal static class OverrideEndpoints
     private static StoredDefinition Stored(ClusterClient cluster, Func<string, string> segment)
     {
         var key = RuleOverrides.KeyOf(segment("name"), segment("match"), segment("subject"));
-        if (RuleOverrides.Stored.Find(cluster, key) is not { Value: var value } stored)
+        if (RuleOverrides.Stored.Find(cluster, key) is not { } stored)
         {
             return StoredDefinition.None;
         }
 
-        return new(stored.Revision, new PutAlertOverrideRequest(value.Threshold, value.ForMs, value.Enabled));
+        var value = stored.Value.ToView();
+        var settings = new PutAlertOverrideRequest(value.Threshold, value.ForMs, value.Enabled);
+        return new(stored.Revision, settings with { ExpectedErrors = value.ExpectedErrors });
     }
 
     private static GatewayRecordPut PutOf(SegmentName name, SegmentName match, SegmentName subject, AlertOverrideView? value) =>
-        RuleOverrides.Stored.Put(RuleOverrides.KeyOf(name.Value, match.Value, subject.Value), value);
+        RuleOverrides.Stored.Put(RuleOverrides.KeyOf(name.Value, match.Value, subject.Value), value is null ? null : WrittenOverride.Of(value));
 
     private static void RequireMatch(string match) =>
         Require("match", match is AlertOverrideMatches.OneObject or AlertOverrideMatches.Prefix, "must be object or prefix");
@@ -108,11 +112,35 @@ internal static class OverrideEndpoints
         }
     }
 
+    private static IReadOnlyList<string>? ExpectedErrorsOf(
+        HealthRule rule, string subject, IReadOnlyList<string>? errors, HttpContext context)
+    {
+        const string Field = "expectedErrors";
+        if (errors is null or [])
+        {
+            return null;
+        }
+
+        Require(Field, rule.Kind == ProblemKinds.JobsFailed, $"applies only to the rule {ProblemKinds.JobsFailed}");
+        Require("subject", subject.IndexOf('/') > 0, "must begin with a system and a slash, such as cache/bull:");
+        Require(Field, errors.Count <= OverrideScope.MaxExpectedErrors, $"has at most {OverrideScope.MaxExpectedErrors} entries");
+        foreach (var error in errors)
+        {
+            Require(Field, error is not null && ErrorPattern.IsSpecific(error), "needs text other than <*> in each entry");
+            Require(Field, error!.Length <= ErrorPattern.MaxTitle, $"has at most {ErrorPattern.MaxTitle} characters in each entry");
+            Require(Field, error == error.Trim() && !error.Contains('\n'), "has one line without outer spaces in each entry");
+            Names.RequireText(Field, error, 4 * ErrorPattern.MaxTitle);
+        }
+
+        ExpectedErrorAccess.Require(subject, context);
+        return errors;
+    }
+
     private static void RequireValues(HealthRule rule, PutAlertOverrideRequest request)
     {
-        var isEmpty = request is { Threshold: null, ForMs: null, Enabled: null };
-        Require("threshold", !isEmpty, "or 'forMs' or 'enabled' is required");
-        Durations.Require("forMs", request.ForMs, 0, DayMs);
+        var isEmpty = request is { Threshold: null, ForMs: null, Enabled: null, ExpectedErrors: null };
+        Require("threshold", !isEmpty, "or 'forMs', 'enabled' or 'expectedErrors' is required");
+        Durations.Require("forMs", request.ForMs, 0, OverrideScope.MaxDelayMs);
         if (request.Threshold is not { } limit)
         {
             return;

@@ -47,7 +47,7 @@ internal static class RuleEndpoints
         // The revisions are read first, so that none is newer than the rule that it is shown with.
         var revisions = RuleBook.Written.Revisions(cluster);
         var overrides = RuleOverrides.Stored.Read(cluster).Values
-            .Select(each => each.Value with { Revision = each.Revision })
+            .Select(each => each.Value.ToView() with { Revision = each.Revision })
             .OrderBy(each => each.Subject, StringComparer.Ordinal)
             .ToLookup(each => each.Rule);
         var rules = from rule in RuleBook.Read(cluster)
@@ -56,7 +56,7 @@ internal static class RuleEndpoints
                     select ViewOf(rule, sampler, origin, context) with
                     {
                         Revision = revisions.GetValueOrDefault(rule.Name),
-                        Overrides = visible.Count > 0 ? status.Of(rule, visible, context.Rights()) : null,
+                        Overrides = visible.Count > 0 ? status.Of(rule, visible, context.Rights()).ConvertAll(each => ExpectedErrorAccess.Narrow(each, context)) : null,
                         HiddenOverrides = overrides[rule.Name].Count() - visible.Count,
                     };
         return TypedResults.Ok(new Page<AlertRuleView>([.. rules], null));
@@ -122,7 +122,10 @@ internal static class RuleEndpoints
             request.ForMs ?? (long?)current?.After.TotalMilliseconds ?? 0,
             // Without an expression of its own, a built-in rule follows that of later versions.
             expression == builtIn?.Expression ? null : expression,
-            request.Enabled ?? current?.Enabled ?? true);
+            request.Enabled ?? current?.Enabled ?? true)
+        {
+            Version = WrittenRule.CurrentVersion,
+        };
         Names.RequireText("advice", written.Advice, Names.MaxBytes);
         Names.RequireText("expression", written.Expression ?? "", MaxExpressionBytes);
         Durations.Require("forMs", written.ForMs, 0, DayMs);

@@ -23,6 +23,11 @@ internal static class RowProjector
         }
 
         var applying = verdicts.Where(verdict => Applies(verdict, row)).OrderByDescending(verdict => verdict.Fires).ToList();
+        if (IsStuckWithoutAlert(row, applying))
+        {
+            row = row with { State = SystemStates.Behind };
+        }
+
         row = WithAlerts(row, applying);
         var state = StateOf(row, applying);
         var severity = SeverityOf(row, state);
@@ -76,6 +81,11 @@ internal static class RowProjector
 
     private static bool IsNotReachable(string server, SystemPicture system) =>
         system.Rows[SystemFacets.Members].Any(member => member.Name == server && member.State == SystemStates.NotReachable);
+
+    /// <summary>A reader is stopped or stalled only if its rule says so. The rule can be off, or have a threshold.</summary>
+    private static bool IsStuckWithoutAlert(SystemRow row, List<Verdict> verdicts) =>
+        row is SystemLag { System: not SystemView.Own, State: SystemStates.Stopped or SystemStates.Stalled, IsDormant: false }
+        && !verdicts.Exists(verdict => verdict is { Fires: true, Problem.Kind: ProblemKinds.ReaderStuck });
 
     /// <summary>A pending alert outlasts a doubt, and the rules see each poll a moment late. The row states neither.</summary>
     private static bool Applies(Verdict verdict, SystemRow row) => verdict.Problem.Kind switch

@@ -8,13 +8,13 @@ internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)
     private readonly LocalCopy<Dictionary<string, WrittenRule>> _known = files.Open(
         "rules", new Dictionary<string, WrittenRule>());
     private readonly Func<ClusterClient, Dictionary<string, Shared<WrittenRule>>?> _changed = RuleBook.Written.Watch();
-    private readonly LocalCopy<AlertOverrideView[]> _knownOverrides = files.Open<AlertOverrideView[]>("overrides", []);
-    private readonly Func<ClusterClient, Dictionary<string, Shared<AlertOverrideView>>?> _changedOverrides =
+    private readonly LocalCopy<WrittenOverride[]> _knownOverrides = files.Open<WrittenOverride[]>("overrides", []);
+    private readonly Func<ClusterClient, Dictionary<string, Shared<WrittenOverride>>?> _changedOverrides =
         RuleOverrides.Stored.Watch();
 
     /// <summary>Most severe first.</summary>
     public List<HealthRule> Read() => !cluster.IsReplaying ? RuleBook.Read(cluster)
-        : RuleBook.Merge(_known.Value.Select(rule => RuleBook.Of(rule.Key, rule.Value)), _knownOverrides.Value);
+        : RuleBook.Merge(_known.Value.Select(rule => RuleBook.Of(rule.Key, rule.Value)), _knownOverrides.Value.Select(each => each.ToView()));
 
     /// <summary>Stores the current rules for the next replay.</summary>
     public void Cache()

@@ -39,6 +39,12 @@ internal readonly record struct Finding(
     /// </summary>
     public TimeSpan Grace { get; init; }
 
+    /// <summary>Whether the object's other settings allow for the finding. It then counts only for a rule without grace.</summary>
+    public bool IsAllowed { get; init; }
+
+    /// <summary>The longest delay of this finding, whatever its rule's is; null for no limit.</summary>
+    public TimeSpan? MaxDelay { get; init; }
+
     /// <summary>When the grace began, if that is after the start of the problem: at the latest step of a rolling restart.</summary>
     public DateTimeOffset? GraceFrom { get; init; }
 
@@ -61,6 +67,13 @@ internal readonly record struct Finding(
 
     /// <summary>When the object was read, if that can precede the reading of its system.</summary>
     public DateTimeOffset? ReadAt { get; init; }
+
+    /// <summary>A rule as it applies to this finding.</summary>
+    public HealthRule Under(HealthRule general)
+    {
+        var rule = general.For(Target);
+        return rule.After > MaxDelay ? rule with { After = MaxDelay.Value } : rule;
+    }
 
     /// <summary>
     /// Reports a growing backlog, since the rise began. While the trend is undecided, an alert continues.

@@ -178,7 +178,7 @@ internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findi
         var meets = rule.Find(facts).ToLookup(Meets);
         var undecided = meets[true].Where(found => found.IsUnknown).Concat(meets[null]);
         var preset = Threshold.DefaultOf(rule.Kind);
-        var tolerated = meets[false].Where(found => preset?.Decide(found.Compared) == true);
+        var tolerated = meets[false].Where(found => !found.IsAllowed && preset?.Decide(found.Compared) == true);
         return new(facts, [.. meets[true]], [.. undecided.Select(found => found.Target.Subject)])
         {
             Kind = rule.Kind,
@@ -188,7 +188,7 @@ internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findi
         bool? Meets(Finding found)
         {
             var applied = rule.For(found.Target);
-            if (!applied.Enabled || found.Compared.Value <= applied.Floor)
+            if (!applied.Enabled || found.Compared.Value <= applied.Floor || (found.IsAllowed && applied.HasGrace))
             {
                 return false;
             }

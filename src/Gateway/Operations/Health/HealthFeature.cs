@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Gateway.Operations.Upgrades;
 using Quorate.Server.Platform.Live;
 using Quorate.Server.Platform.Metrics;
 using Quorate.Server.Platform.Permissions;
@@ -14,6 +15,8 @@ internal static class HealthFeature
         .AddSingleton<SystemReach>().AddHostedService(provider => provider.GetRequiredService<SystemReach>())
         .AddSingleton<AlertFiles>()
         .AddSingleton<ActiveRules>()
+        .AddHostedService<RuleSettings>()
+        .AddSingleton<OldSchedules>().AddHostedService(provider => provider.GetRequiredService<OldSchedules>())
         .AddSingleton<HealthMonitor>()
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Problems, ListProblems).WithTags("Cluster").NeedsClusterOrSystems())
         .AddTopic(_ => new ValueTopic<ProblemsView>(Topics.Problems, ProblemsView.None))

@@ -131,7 +131,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
 
         var graceFrom = found.GraceFrom > problem.Since ? found.GraceFrom.Value : problem.Since;
         var isRoutine = found.Grace > TimeSpan.Zero && seenUntil < graceFrom + found.Grace
-            && facts.Now < problem.Since + Finding.MaxGrace && rule.HasGrace;
+            && facts.Now < problem.Since + Finding.MaxGrace && (rule.HasGrace || rule.After == found.MaxDelay);
 
         var stall = facts.Areas.OfType<GatewayFacts>().FirstOrDefault()?.Stall;
         var mayBeOwnStall = facts.Now - stall?.EndedAt < StallWatch.Recovery && rule.Kind != ProblemKinds.GatewayStalled;
@@ -294,7 +294,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var unconfirmed = alerts.Select(same => same.Key).ToHashSet();
         foreach (var found in answer.Findings.Where(found => !found.IsUnknown || alerts.Contains(found.Target.Subject)))
         {
-            var rule = general.For(found.Target);
+            var rule = found.Under(general);
             var subject = found.Target.Subject;
             var alert = alerts[subject].FirstOrDefault();
             if (alert is not null && found.Compared.Value < double.MaxValue && Threshold.DefaultOf(rule.Kind) is not null)

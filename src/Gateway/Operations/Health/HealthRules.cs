@@ -71,6 +71,7 @@ internal sealed record HealthRule(
     public string Condition => (Enabled, Floor) switch
     {
         (false, _) => "off",
+        _ when Applied?.ExpectedErrors is { } errors => $"{(Expression, After)} {string.Join('\n', errors)}",
         (_, null) => $"{(Expression, After)}",
         _ => FormattableString.Invariant($"{(Expression, After)} {Floor}"),
     };

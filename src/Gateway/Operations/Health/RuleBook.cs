@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Gateway.Operations.Upgrades;
 using Quorate.Server.Cluster.Timeline;
 using Quorate.Server.Platform.Hosting;
 
@@ -24,7 +25,7 @@ internal static class RuleBook
     /// <summary>The worst first. A custom rule replaces the built-in rule of its name.</summary>
     public static List<HealthRule> Read(ClusterClient cluster) => Merge(
         Written.Read(cluster).Select(rule => Of(rule.Key, rule.Value.Value)),
-        RuleOverrides.Stored.Read(cluster).Values.Select(each => each.Value));
+        RuleOverrides.Stored.Read(cluster).Values.Select(each => each.Value.ToView()));
 
     /// <summary>As <see cref="Read"/>, from the given records.</summary>
     public static List<HealthRule> Merge(IEnumerable<HealthRule?> written, IEnumerable<AlertOverrideView> overrides) =>
@@ -55,7 +56,7 @@ internal static class RuleBook
         return rule is null ? null : rule with
         {
             Severity = written.Severity,
-            After = TimeSpan.FromMilliseconds(written.ForMs),
+            After = TimeSpan.FromMilliseconds(OldDelays.Of(rule.Kind, written.ForMs, written.Version)),
             Advice = written.Advice,
             Enabled = written.Enabled,
         };

@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Operations.Health;
 /// </remarks>
 internal static class RuleOverrides
 {
-    public static readonly SharedRecords<AlertOverrideView> Stored = new(RecordBudget.RuleOverrides);
+    public static readonly SharedRecords<WrittenOverride> Stored = new(RecordBudget.RuleOverrides);
 
     /// <summary>The name of an unreadable record is shown to every reader, so it must not contain the subject.</summary>
     public static string KeyOf(string rule, string match, string subject) =>

@@ -2,6 +2,7 @@ using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Redis.Jobs;
 using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
+using Quorate.Gateway.Backends.Systems.Assessment.Queues;
 using Quorate.Gateway.Operations.Alerts;
 using Quorate.Server.Platform.Metrics;
 
@@ -43,16 +44,19 @@ internal static class FailureErrors
             return null;
         }
 
+        var queue = watch.Picture.JobQueues.GetValueOrDefault(problem.Target.Row!);
         if (RetryWave.IsIn(problem))
         {
-            var queue = watch.Picture.JobQueues.GetValueOrDefault(problem.Target.Row!);
             return ([.. queue?.Assessment.Failing?.Errors.Select(ErrorOf) ?? []], watch.View.Payloads);
         }
 
         try
         {
             var groups = await watch.UseAsync(system => GroupsAsync(system.Get<IJobCatalog>(), problem), cancel);
-            return ([.. groups.Where(group => group.Error != "").Take(MaxErrors).Select(ErrorOf)], watch.View.Payloads);
+
+            // Expected errors are no part of the problem, unless they surge.
+            var expected = problem.Evidence.Jobs?.Surged is null ? queue?.Assessment.Expected : null;
+            return ([.. groups.Where(group => group.Error != "" && !IsExpected(group, expected)).Take(MaxErrors).Select(ErrorOf)], watch.View.Payloads);
         }
         catch (Exception error) when (error is RefusedRequestException or InvalidArgumentException)
         {
@@ -68,6 +72,10 @@ internal static class FailureErrors
         var since = problem.Failures?.NewSince;
         return (await jobs.GroupFailuresAsync(queue, JobStates.Failed, byPattern: true, since)).Groups;
     }
+
+    /// <summary>The pattern of a group has a mask wherever its errors differ.</summary>
+    private static bool IsExpected(JobErrorGroup group, ExpectedFailures? expected) =>
+        expected?.Includes(group.Pattern ?? group.Error) == true;
 
     private static AlertError ErrorOf(JobErrorGroup group) => new(group.Pattern ?? group.Error, group.Count)
     {

@@ -132,7 +132,9 @@ internal static partial class BuiltInRules
         {
             WorsensTo = [ProblemKinds.SystemAway],
         },
-        new(ProblemKinds.ReaderStuck, ObjectKind.Reader, Warning, 30, "reader.behind_while_stuck > 0",
+
+        // Kafka's default of max.poll.interval.ms.
+        new(ProblemKinds.ReaderStuck, ObjectKind.Reader, Warning, 300, "reader.behind_while_stuck > 0",
             "Start the group's consumers, or inspect the message at its current position.")
         {
             IsDiagnosis = true,

@@ -29,6 +29,10 @@ internal static class CauseAdvice
         [SystemCauses.NoResponse] = "Start the brokers and controllers that are down. If all are running, check the "
             + "network from the gateway to their advertised listeners.",
         [SystemCauses.RecordsLost] = "Start or add consumers, raise the retention or MAXLEN, and restore the lost records from their source.",
+        [SystemCauses.OpenTransaction] = "Find the producer with kafka-transactions.sh describe-producers. Restart it, or "
+            + "abort its transaction.",
+        [SystemCauses.NeverCommitted] = "Read the consumers' logs, and inspect the first record. If they keep their positions "
+            + "outside Kafka, turn the rule off for this group.",
         [HealthProblems.FailingJobs] = "Inspect the errors, and fix their cause. The library retries the jobs by itself.",
         [SystemCauses.RateLimited] = "Raise the rate limit, or add fewer jobs. If the workers set the limit after errors "
             + "of another service, check that service.",

@@ -12,7 +12,7 @@ internal static partial class ErrorPattern
 {
     private const string Mask = "<*>";
     private const int MaxLength = 2000;
-    private const int MaxTitle = 300;
+    public const int MaxTitle = 300;
 
     /// <summary>The beginning of a headline or a pattern, which defines a group.</summary>
     public static string TitleOf(string text) => Cut(text, MaxTitle);
@@ -21,6 +21,42 @@ internal static partial class ErrorPattern
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(title)), 0, 8);
 
     public static string Of(string? error) => AdjacentMasks().Replace(Variable().Replace(HeadlineOf(error), Mask), Mask);
+
+    /// <summary>Whether an error begins with an expected one, in which each mask stands for any text.</summary>
+    public static bool Matches(string expected, string? headline)
+    {
+        var rest = (headline ?? "").AsSpan();
+        var isFirst = true;
+        foreach (var part in expected.AsSpan().Split(Mask))
+        {
+            var text = expected.AsSpan(part);
+            var at = rest.IndexOf(text, StringComparison.Ordinal);
+            if (at < 0 || (isFirst && at > 0))
+            {
+                return false;
+            }
+
+            rest = rest[(at + text.Length)..];
+            isFirst = false;
+        }
+
+        return headline is not null;
+    }
+
+    /// <summary>Whether an expected error has any text of its own. Otherwise it would match every error.</summary>
+    public static bool IsSpecific(string expected) => expected.Replace(Mask, "", StringComparison.Ordinal).Any(char.IsLetterOrDigit);
+
+    /// <summary>Proposes an expected error. An HTTP status stays, because 404 can be expected where 500 is an outage.</summary>
+    public static string ExpectedOf(string headline)
+    {
+        var expected = headline;
+        foreach (var part in Enumerable.Reverse(PartsOf(headline)).Where(part => !HttpStatus().IsMatch(headline[part])))
+        {
+            expected = expected[..part.Start] + Mask + expected[part.End..];
+        }
+
+        return IsSpecific(expected) ? TitleOf(expected) : headline;
+    }
 
     /// <summary>Masks only the parts of a headline that have differed from another headline with the same pattern.</summary>
     /// <param name="differing">The positions of the parts that have differed so far. Receives those of the other headline.</param>
@@ -97,6 +133,9 @@ internal static partial class ErrorPattern
         """,
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Variable();
+
+    [GeneratedRegex("^[45][0-9][0-9]$")]
+    private static partial Regex HttpStatus();
 
     /// <summary>Joins the parts of an IPv4 address, a date, a decimal number or a list.</summary>
     [GeneratedRegex(@"<\*>(?:(?:[-.:,/+]|, )?<\*>)+")]

@@ -6,6 +6,11 @@ internal static class OverrideScope
     /// <summary>Each round compares every finding of a rule with all its overrides.</summary>
     public const int MaxPerRule = 200;
 
+    public const int MaxExpectedErrors = 20;
+
+    /// <summary>A consumer group can run once a week or a month.</summary>
+    public const long MaxDelayMs = 31 * 86_400_000L;
+
     /// <summary>The problems of these kinds have no subject, like those of the replicated log.</summary>
     private static readonly string[] OfWholeCluster =
     [

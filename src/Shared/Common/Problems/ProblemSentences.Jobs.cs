@@ -16,17 +16,29 @@ internal static partial class ProblemSentences
                 $"{queue} {t.Is} backlogged: it {t.Has} {WaitingOf(jobs)}. {WaitOf(jobs, t)}{ObstacleOf(jobs, t)}",
             ProblemKinds.JobsPaused => $"{queue} {t.Is} paused and {t.Has} {WaitingOf(jobs)}.",
             ProblemKinds.JobsFailed when jobs.FailingState is not null => $"{queue} {t.Has} {FailingOf(jobs)}.",
-            ProblemKinds.JobsFailed => $"{queue} {t.Has} {Many(jobs.Failed, "failed job")}.",
+            ProblemKinds.JobsFailed => $"{queue} {t.Has} {FailedOf(jobs)}.",
             _ => null,
         };
     }
 
-    private static string WaitingOf(JobsEvidence jobs) => jobs switch
+    private static string WaitingOf(JobsEvidence jobs)
     {
-        { Ready: > 0, Overdue: > 0 } => $"{Many(jobs.Ready, "ready job")} and {Many(jobs.Overdue, "overdue job")}",
-        { Overdue: > 0 } => Many(jobs.Overdue, "overdue job"),
-        _ => Many(jobs.Ready, "ready job"),
-    };
+        (long? Count, string Noun)[] all = [(jobs.Ready, "ready job"), (jobs.Overdue, "overdue job"), (jobs.Reserved, "reserved job")];
+        var present = all.Where(each => each.Count > 0).DefaultIfEmpty(all[0]);
+        return string.Join(" and ", present.Select(each => Many(each.Count, each.Noun)));
+    }
+
+    private static string FailedOf(JobsEvidence jobs)
+    {
+        var failed = (jobs.IsAtLeast ? "at least " : "") + Many(jobs.Failed, "failed job");
+        var surge = $"a surge of {Many(jobs.Surged, "failure")} with expected errors";
+        return jobs switch
+        {
+            { Surged: null } => failed,
+            { Failed: > 0 } => $"{failed}, and {surge}",
+            _ => surge,
+        };
+    }
 
     private static string WaitOf(JobsEvidence jobs, Tense t)
     {
@@ -46,6 +58,9 @@ internal static partial class ProblemSentences
         JobObstacles.WorkersQuiet => $" All of its workers {t.Are} quiet.",
         JobObstacles.RateLimited => $" The queue {t.Is} rate limited.",
         JobObstacles.NeedsScheduler => " Only a worker with --with-scheduler moves overdue jobs.",
+        JobObstacles.NoJobTaken => $" Its workers {t["take", "took"]} no job.",
+        JobObstacles.LongJobs => $" Its workers {t.Are} making progress on long jobs.",
+        JobObstacles.UrgentQueue => $" Its workers {t.Are} working off a more urgent queue.",
         _ => "",
     };
 

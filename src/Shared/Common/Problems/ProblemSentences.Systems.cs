@@ -105,9 +105,18 @@ internal static partial class ProblemSentences
         }
 
         var unit = lag.Unit?.TrimEnd('s') ?? "record";
-        var verb = lag.State is null ? t.Is : $"{t.Has} {lag.State} and {t.Is}";
+        var verb = lag switch
+        {
+            { OpenTransactionAt: { } offset } => Invariant(
+                $"{t.Is} blocked by a producer's open transaction at offset {offset} of partition {lag.Partition}, and {t.Is}"),
+            { State: null } => t.Is,
+            _ => $"{t.Has} {lag.State} and {t.Is}",
+        };
         var loss = lag.Lost is null ? "" : $" It lost up to {Many(lag.Lost, unit)}, deleted unread.";
         var basis = lag.LacksCommit ? " Partitions without a commit count from their start." : "";
-        return $"{reader} {verb} {Qualifier(lag.IsAtLeast)}{Many(lag.Behind, unit)} behind '{about.Reads}'.{loss}{basis}";
+        var pauses = lag.RegularPauseSeconds is { } seconds
+            ? $" Its last pauses were regular, and lasted about {FailureSentences.LengthOf(TimeSpan.FromSeconds(seconds))}."
+            : "";
+        return $"{reader} {verb} {Qualifier(lag.IsAtLeast)}{Many(lag.Behind, unit)} behind '{about.Reads}'.{loss}{basis}{pauses}";
     }
 }

@@ -78,6 +78,9 @@ internal sealed record ProblemTarget(string? Subject, string System = SystemView
     /// <summary>A row of an attached system.</summary>
     public static ProblemTarget Of(SystemRow row) => new(row.Id, row.System, row.Name) { Source = (row as SystemLag)?.Reads };
 
+    public static ProblemTarget OfReader(string system, string name, string source) =>
+        new($"{system}/{name}/{Uri.EscapeDataString(source)}", system, name) { Source = source };
+
     public static ProblemTarget Of(string rule, SeriesSelector series)
     {
         var labels = series.Labels;

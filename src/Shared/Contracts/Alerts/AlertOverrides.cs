@@ -52,6 +52,14 @@ public sealed record AlertOverrideView(string Rule, string Match, string Subject
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? ForMs { get; init; }
 
+    /// <summary>The errors that raise <c>jobs_failed</c> only if they surge. Absent without any, and if they are hidden.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ExpectedErrors { get; init => field = ValueList.Of(value); }
+
+    /// <summary>One of <see cref="PayloadPolicies"/>: the setting that hides the expected errors from the caller.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PayloadsHidden { get; init; }
+
     /// <summary>One of <see cref="AlertOverrideStatuses"/>: whether the override applies to any object now.</summary>
     public string Status { get; init; } = AlertOverrideStatuses.Unknown;
 
@@ -70,11 +78,19 @@ public sealed record AlertOverrideView(string Rule, string Match, string Subject
 
 /// <summary>An override needs at least one member. The rule's own values apply in place of the others.</summary>
 /// <param name="Threshold">Replaces the number at the end of the rule's expression: 0 to 10^15.</param>
-/// <param name="ForMs">Milliseconds for which the condition must hold before the alert fires: 0 to 86,400,000.</param>
+/// <param name="ForMs">Milliseconds for which the condition must hold before the alert fires: up to 31 days.</param>
 /// <param name="Enabled">False turns the rule off for these objects. Default: true.</param>
 /// <example>{ "forMs": 180000 }</example>
 public sealed record PutAlertOverrideRequest(double? Threshold = null, long? ForMs = null, bool? Enabled = null)
-    : IDefinitionSettings;
+    : IDefinitionSettings
+{
+    /// <summary>
+    /// For <c>jobs_failed</c>: up to 20 errors that notify only if they surge. Each matches the errors whose first line
+    /// begins with it, and <c>&lt;*&gt;</c> stands for any text. An empty list removes them.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ExpectedErrors { get; init => field = ValueList.Of(value); }
+}
 
 /// <summary>An override, and its effect on the alerts that fire now and that the caller may read.</summary>
 /// <param name="Ends">The problems of the first 20 alerts that the override ends.</param>

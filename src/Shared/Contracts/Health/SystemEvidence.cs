@@ -123,6 +123,18 @@ public sealed record LagEvidence
     /// <summary>Whether some partitions have no committed offset, and count from their start.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksCommit { get; init; }
+
+    /// <summary>The first offset of an open transaction that blocks the group in <c>partition</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? OpenTransactionAt { get; init; }
+
+    /// <summary>The partition of that transaction.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Partition { get; init; }
+
+    /// <summary>The length of the reader's last pauses in seconds, if they were regular and this one is similar.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? RegularPauseSeconds { get; init; }
 }
 
 /// <summary>The jobs of a job queue.</summary>
@@ -136,9 +148,17 @@ public sealed record JobsEvidence
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Overdue { get; init; }
 
-    /// <summary>The failed jobs without retries left.</summary>
+    /// <summary>The other tasks that Celery workers have received, but not started.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Reserved { get; init; }
+
+    /// <summary>The failed jobs without retries left, except those with expected errors.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Failed { get; init; }
+
+    /// <summary>The jobs that have failed with expected errors since those began to surge.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Surged { get; init; }
 
     /// <summary>The jobs that keep failing, and have retries left.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -160,7 +180,7 @@ public sealed record JobsEvidence
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitBasis { get; init; }
 
-    /// <summary>Whether <c>failing</c> or <c>waitMinutes</c> is only a lower bound.</summary>
+    /// <summary>Whether <c>failed</c>, <c>failing</c> or <c>waitMinutes</c> is only a lower bound.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
 
@@ -177,6 +197,9 @@ public static class JobWaitBases
     /// <summary>The time since the oldest overdue job was due.</summary>
     public const string OldestOverdue = "oldest_overdue";
 
+    /// <summary>The time for which a worker has held a task without starting it.</summary>
+    public const string OldestReserved = "oldest_reserved";
+
     /// <summary>The time for which the number of ready jobs has not decreased. The library records no times.</summary>
     public const string NoDecrease = "no_decrease";
 }
@@ -189,4 +212,13 @@ public static class JobObstacles
 
     /// <summary>In RQ, only a worker with a scheduler moves overdue jobs.</summary>
     public const string NeedsScheduler = "needs_scheduler";
+
+    /// <summary>Workers are registered, but none runs a job or has taken one lately.</summary>
+    public const string NoJobTaken = "no_job_taken";
+
+    /// <summary>Within the last 5 minutes, a long job has reported progress or has ended.</summary>
+    public const string LongJobs = "long_jobs";
+
+    /// <summary>The workers serve another queue first, and were working off its backlog within the last 5 minutes.</summary>
+    public const string UrgentQueue = "urgent_queue";
 }

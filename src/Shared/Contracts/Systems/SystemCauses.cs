@@ -42,6 +42,12 @@ public static class SystemCauses
     /// <summary>Records were deleted before a group read them.</summary>
     public const string RecordsLost = "records_lost";
 
+    /// <summary>A producer's open transaction hides the next records of a partition from <c>read_committed</c> consumers.</summary>
+    public const string OpenTransaction = "open_transaction";
+
+    /// <summary>A Kafka group has members and unread records, but no committed offset in the topic.</summary>
+    public const string NeverCommitted = "never_committed";
+
     /// <summary>Kafka lists a broker as running, but the gateway cannot reach it.</summary>
     public const string NoResponse = "no_response";
 

@@ -33,6 +33,9 @@ public static class SystemCaveats
     /// <summary>The gateway may not run CLIENT LIST, which shows the workers of BullMQ and Bull, or Redis has over 10,000 clients.</summary>
     public const string WorkersUnknown = "workers_unknown";
 
+    /// <summary>A worker of BullMQ or Bull serves the queue without naming its connection, so the workers cannot be counted.</summary>
+    public const string WorkersUnnamed = "workers_unnamed";
+
     /// <summary>
     /// A Celery worker that may serve this queue does not reply, so its active jobs are null.
     /// </summary>

@@ -110,6 +110,12 @@ public sealed record JobQueueView(string Library, string Queue, long? Ready, lon
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? GlobalConcurrency { get; init; }
 
+    /// <summary>
+    /// What the workers visibly make progress on while jobs wait: <c>long_jobs</c> or <c>urgent_queue</c>. Otherwise absent.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? WorkersBusyWith { get; init; }
+
     /// <summary>The states whose jobs can be listed.</summary>
     public IReadOnlyList<string> States { get; init; } = [];
 

@@ -44,6 +44,14 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LastReadAt { get; init; }
 
+    /// <summary>When this gateway last saw a commit or another advance of the reader; absent if it has seen none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? AdvancedAt { get; init; }
+
+    /// <summary>Since when a partition with unread records has not been seen to advance; absent without unread records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? StillSince { get; init; }
+
     /// <summary>The number of entries that were delivered but not acknowledged; absent if the system does not track them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Pending { get; init; }

@@ -17,6 +17,9 @@ internal sealed record FailingJob(string Id, double? Attempts, DateTimeOffset? L
     /// <summary>The attempts after which its library gives it up; null if that is not known.</summary>
     public double? MaxAttempts { get; init; }
 
+    /// <summary>The failed attempts that the library has counted as successes, because the job rescued their errors.</summary>
+    public double Rescues { get; init; }
+
     public string State { get; init; } = "";
 
     public string? Error { get; init; }

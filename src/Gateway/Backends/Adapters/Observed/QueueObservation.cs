@@ -6,7 +6,10 @@ namespace Quorate.Gateway.Backends.Adapters.Observed;
 /// <param name="Counts">The public members that the poll has measured. It has neither a trend nor rates.</param>
 internal sealed record QueueObservation(SystemQueue Counts)
 {
-    /// <summary>The messages ever added to the queue; null if the system does not count them.</summary>
+    /// <summary>
+    /// The messages ever added to the queue; null if the system does not count them. Bull and BullMQ also count the
+    /// duplicates that they discard.
+    /// </summary>
     public long? Appended { get; init; }
 
     /// <summary>When the ends of a Kafka topic were read. Thousands of topics are read in turns.</summary>
@@ -36,6 +39,18 @@ internal sealed record QueueObservation(SystemQueue Counts)
     /// <summary>The workers that are registered, but have been told to take no more jobs.</summary>
     public int QuietWorkers { get; init; }
 
+    /// <summary>When a poll first found the oldest job that a Celery worker has reserved; null without one.</summary>
+    public DateTimeOffset? ReservedSince { get; init; }
+
+    /// <summary>When a long job last reported progress or ended while others waited; null if none was seen to.</summary>
+    public DateTimeOffset? ProgressedAt { get; init; }
+
+    /// <summary>The queues that the workers serve before this one; null unless each worker has such a queue.</summary>
+    public IReadOnlyList<string>? UrgentQueues { get; init; }
+
+    /// <summary>The newest failed jobs; null unless the queue has expected errors, and until they are read.</summary>
+    public ErrorObservation? Errors { get; init; }
+
     public string Name => Counts.Name;
 
     public bool IsUnread => Counts.State == SystemStates.Unknown;
@@ -43,6 +58,24 @@ internal sealed record QueueObservation(SystemQueue Counts)
     public QueueObservation AsUnread() => IsUnread ? this : this with { Counts = Reading.AsUnknown(Counts) };
 }
 
-/// <summary>The jobs of one queue that wait for a retry, and can have begun to fail recently.</summary>
+/// <summary>The jobs of one queue that have failed, and wait for a retry or are running one.</summary>
 /// <param name="IsSample">Whether the queue can have further such jobs.</param>
-internal sealed record RetryObservation(DateTimeOffset At, IReadOnlyList<FailingJob> Jobs, bool IsSample);
+internal sealed record RetryObservation(DateTimeOffset At, IReadOnlyList<FailingJob> Jobs, bool IsSample)
+{
+    /// <summary>Whether the library has confirmed the end of each job that only the previous observation has.</summary>
+    public bool HasConfirmedEnds { get; init; }
+
+    /// <summary>Null if the library does not show the successes of this queue, and while no job keeps failing.</summary>
+    public Successes? Successes { get; init; }
+}
+
+/// <summary>The jobs that a library shows to have succeeded since some time.</summary>
+internal sealed record Successes(DateTimeOffset Since, int Count);
+
+/// <summary>The newest jobs of one queue that have failed with no retries left.</summary>
+/// <param name="IsSample">Whether the queue can have older ones.</param>
+internal sealed record ErrorObservation(IReadOnlyList<FailedJob> Jobs, bool IsSample);
+
+/// <param name="At">Null if it is not recorded.</param>
+/// <param name="Error">The first line. It is a payload.</param>
+internal sealed record FailedJob(string Id, DateTimeOffset? At, string Error);

@@ -29,7 +29,7 @@ internal sealed record ReaderObservation(
 
     public IReadOnlyList<SystemPendingEntry>? PendingEntries { get; init; }
 
-    /// <summary>The id of its row without the system's name. Stored schedules and stalls have it as their key.</summary>
+    /// <summary>The id of its row without the system's name. Stored stalls have it as their key.</summary>
     public string Id => $"/{Name}/{Uri.EscapeDataString(Reads)}";
 
     public bool IsGroup => Type == Group;
@@ -46,6 +46,9 @@ internal sealed record ReaderObservation(
     /// <summary>Whether no consumer is known to be connected to this source.</summary>
     public bool LacksConsumers => Members is 0 or null || Caveats?.Contains(SystemCaveats.NotAssigned) == true;
 
+    /// <summary>Whether a Kafka group has unread records, and no commit in any partition of the topic.</summary>
+    public bool HasNeverCommitted => Behind > 0 && Parts.All(part => part.Cursor == PartitionObservation.NoCommit);
+
     public ReaderObservation AsUnread() => IsUnread ? this : this with { IsUnread = true };
 }
 
@@ -57,6 +60,9 @@ internal sealed record PartitionObservation(
 {
     /// <summary>The <see cref="Consumer"/> of all partitions of a group whose assignment is not known.</summary>
     public const string AnyConsumer = "*";
+
+    /// <summary>The <see cref="Cursor"/> of a partition in which a Kafka group has not committed.</summary>
+    public const string NoCommit = "none";
 
     public long? OpenTransactionAt { get; init; }
 

@@ -106,6 +106,11 @@ internal interface IJobLibrary
     Task<Dictionary<string, string?>> ErrorsOfAsync(IEnumerable<string> ids) =>
         Task.FromResult<Dictionary<string, string?>>([]);
 
+    /// <summary>Looks up jobs that a sample no longer has.</summary>
+    /// <returns>For each job, the one of <see cref="JobStates"/> in which it waits or runs; otherwise null.</returns>
+    Task<List<string?>> StatesOfAsync(List<(JobLayout Queue, string Id)> jobs) =>
+        Task.FromResult(jobs.ConvertAll(_ => (string?)null));
+
     /// <summary>The entries of a set that <see cref="JobSet.IsAsked"/>.</summary>
     Task<List<JobEntry>> AskForAsync(JobSet set) => Task.FromResult<List<JobEntry>>([]);
 
@@ -155,6 +160,9 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
     /// <inheritdoc cref="Adapters.Observed.QueueObservation.QuietWorkers"/>
     public int QuietWorkers { get; init; }
 
+    /// <inheritdoc cref="Adapters.Observed.QueueObservation.UrgentQueues"/>
+    public string[]? UrgentQueues { get; init; }
+
     public bool? IsPaused { get; init; }
 
     /// <summary>Whether the queue is paused, or has no known worker.</summary>
@@ -188,6 +196,9 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
 
     /// <summary>The key that has the id of the job that was added last; null if the library has none.</summary>
     public string? LastIdKey { get; init; }
+
+    /// <summary>The stream that has an event for each completed job; null if the library has none.</summary>
+    public string? EventsKey { get; init; }
 
     /// <summary>The value of <c>option</c> in the library's script.</summary>
     public string Option { get; init; } = "";

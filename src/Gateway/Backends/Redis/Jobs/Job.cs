@@ -20,6 +20,8 @@ internal sealed record Job(JobEntry Entry, string Id)
     public const string UnknownFormat =
         "The job does not have a format that the gateway knows. It can only be deleted.";
 
+    public const string ProgressDetail = "progress";
+
     private const string OptionsDetail = "options";
 
     private readonly byte[] _arguments = [];
@@ -134,10 +136,10 @@ internal sealed record Job(JobEntry Entry, string Id)
 
     private bool HasFailed => Error is not null || State is JobStates.Failed or JobStates.Retrying;
 
-    /// <returns>Null unless the job waits for a retry, and can have begun to fail recently.</returns>
-    public FailingJob? RecentlyFailing(DateTimeOffset now)
+    /// <returns>Null unless the job waits for a retry, or is running one.</returns>
+    public FailingJob? AsRetried()
     {
-        if (Failing is null || State is JobStates.Failed or JobStates.Completed || now - Failing.FirstAt > RetryWave.Window)
+        if (Failing is null || State is JobStates.Failed or JobStates.Completed)
         {
             return null;
         }

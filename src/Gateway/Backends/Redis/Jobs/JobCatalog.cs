@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 using Quorate.Gateway.Backends.Redis.Jobs.Actions;
 using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 using Quorate.Gateway.Backends.Redis.Jobs.Celery;
 using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+using Quorate.Gateway.Backends.Redis.Jobs.Timing;
 using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Gateway.Backends.Redis.Jobs;
@@ -116,6 +118,8 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
             return new([.. selected.Select(job => (job, (string?)null))], (int)(walk.Scanned - before), walk.IsDone);
         }
     }
+
+    public Task<ErrorObservation> ReadErrorsAsync(string queue) => ErrorSamples.ReadAsync(Require(queue));
 
     public async Task<JobFailures> GroupFailuresAsync(JobScope scope, string state, bool byPattern)
     {

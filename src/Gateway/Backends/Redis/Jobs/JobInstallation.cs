@@ -13,6 +13,8 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
     /// <summary>By the name in the library.</summary>
     private readonly ConcurrentDictionary<string, JobQueue> _queues = new();
 
+    private readonly ErrorSamples _errors = new(new(store, library));
+
     /// <summary>The keys of the listed queues. A queue whose jobs are all in shared sets is in no registry.</summary>
     private volatile HashSet<string> _keys = [];
 
@@ -58,6 +60,7 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
         await ReadAsync([.. byAge.Take(QueuesPerPoll)], reading.At);
         _keys = [.. Queues.SelectMany(queue => queue.Layout.Sets.TakeWhile(set => !set.IsShared)).Select(set => set.Key)];
 
+        await reading.OrGapAsync(_errors.ReadAsync(Queues, reading));
         reading.Gaps.UnionWith(Queues.SelectMany(queue => queue.Gaps));
         if (store.ClientsGap is { } gap && Queues.Any(queue => queue.Layout.Caveat == SystemCaveats.WorkersUnknown))
         {

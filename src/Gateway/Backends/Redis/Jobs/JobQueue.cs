@@ -38,6 +38,9 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     /// <inheritdoc cref="QueueObservation.LastActiveAt"/>
     public DateTimeOffset? LastActiveAt { get; init; }
 
+    /// <inheritdoc cref="QueueObservation.ReservedSince"/>
+    public DateTimeOffset? ReservedSince { get; init; }
+
     public QueuePast Past { get; init; } = new();
 
     public QueueObservation Observation => new(Row)
@@ -49,6 +52,10 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
         LastActiveAt = LastActiveAt,
         Retries = Past.Retries.Latest,
         QuietWorkers = Layout.QuietWorkers,
+        ReservedSince = ReservedSince,
+        ProgressedAt = Past.Progress.ProgressedAt,
+        UrgentQueues = Layout.UrgentQueues,
+        Errors = Past.Errors,
     };
 
     public JobReader Reader => new(Store, Library);

@@ -9,6 +9,7 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
     public const string Request = "Reading job queues";
 
     private const int CommandsPerRequest = 2000;
+    private const int KeysPerCommand = 500;
     private const int MembersPerPage = 1000;
     private const int FewClients = 200;
 
@@ -50,6 +51,17 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
         var asked = items.Select(item => (Item: item, Commands: commandsOf(item))).ToList();
         var (replies, end) = (await SendAsync(asked.SelectMany(each => each.Commands), omitsDenied), 0);
         return asked.ConvertAll(each => (each.Item, replies[end..(end += each.Commands.Length)]));
+    }
+
+    /// <summary>Reads one short string for each item, with few commands. A key that the user may not read yields null.</summary>
+    public async Task<List<(T Item, string? Value)>> GetEachAsync<T>(IEnumerable<T> items, Func<T, string> keyOf)
+    {
+        // In a cluster, one command cannot name the keys of different hash slots.
+        var batches = await ReadEachAsync(
+            items.Chunk(Primary.IsCluster ? 1 : KeysPerCommand), some => [["MGET", .. some.Select(keyOf)]], omitsDenied: true);
+        return [.. batches.SelectMany(batch => batch.Item.Select((item, at) => (item, ValueAt(batch.Replies[0], at))))];
+
+        static string? ValueAt(RedisResult reply, int at) => reply.Length > at ? (string?)reply[at] : null;
     }
 
     /// <inheritdoc cref="RedisPager.ReadAsync(string, IReadOnlyList{RedisRange}, bool, string?)"/>

@@ -14,9 +14,6 @@ internal sealed record ObjectActivity(DateTimeOffset FirstSeenAt, long Mark)
     /// <summary>When the oldest work that waits arrived; null if that is not known.</summary>
     public DateTimeOffset? WaitingSince { get; init; }
 
-    /// <summary>Whether the object is known to be used at long intervals.</summary>
-    public bool IsScheduled { get; init; }
-
     /// <summary>The latest time at which there can have been any activity.</summary>
     public DateTimeOffset IdleSince => new[] { RecordedAt, ObservedAt }.Max() ?? FirstSeenAt;
 }

@@ -25,6 +25,8 @@ internal static class RowProjection
             ReadsPerSecond = assessed.ReadsTopic ? assessed.Trend?.OutPerSecond : null,
             ReadAt = reader.ReadAt,
             LastReadAt = reader.LastReadAt,
+            AdvancedAt = assessed.MovedAt,
+            StillSince = assessed.Stillest?.StillSince,
             Pending = reader.Pending,
             ConsumerCount = reader.ConsumerCount,
             Consumers = reader.Consumers,
@@ -37,6 +39,11 @@ internal static class RowProjection
     public static SystemQueue RowOf(QueueAssessment assessed, IReadOnlyList<ReaderAssessment> groups, string system)
     {
         var row = assessed.Queue.Counts with { System = system, Trend = assessed.Trend };
+        if (assessed.Jobs?.BusyWith is { } work)
+        {
+            row = row with { Jobs = row.Jobs! with { WorkersBusyWith = work } };
+        }
+
         if (!row.IsLog)
         {
             return row;

@@ -11,9 +11,6 @@ namespace Quorate.Gateway.Backends.Systems.Assessment;
 /// <summary>What the gateways have stored about the readers of one system.</summary>
 internal sealed record StoredReaders
 {
-    /// <summary>Returns the schedule of a reader, by its id.</summary>
-    public Func<string, Schedule?> ScheduleOf { get; init; } = _ => null;
-
     /// <summary>By the key of each reader's id.</summary>
     public IReadOnlyDictionary<string, ReaderStall> Stalls { get; init; } = new Dictionary<string, ReaderStall>();
 
@@ -47,7 +44,7 @@ internal static class SystemAssessor
             memory = SystemMemory.Empty with { Coverage = memory.Coverage };
         }
 
-        var (readerMemory, readers) = AssessReaders(memory with { Server = server }, reading, stored);
+        var (readerMemory, readers) = AssessReaders(memory, reading, stored);
         var (queueMemory, queues) = AssessQueues(memory, reading);
         var (coverageMemory, coverage) = CoverageAssessor.Assess(memory.Coverage, reading);
         return (new(server, readerMemory, queueMemory, coverageMemory), new(readers, queues, coverage));
@@ -82,17 +79,13 @@ internal static class SystemAssessor
 
         ReaderMemory MemoryOf(ReaderObservation reader) => memory.Readers.GetValueOrDefault(KeyOf(reader), ReaderMemory.Empty);
 
-        ReaderContext ContextOf(ReaderObservation reader)
+        ReaderContext ContextOf(ReaderObservation reader) => new(reading.At)
         {
-            var schedule = stored.ScheduleOf(reader.Id);
-            return new(reading.At)
-            {
-                Source = logs[reader.Reads].FirstOrDefault(),
-                Schedule = ServerIdentity.AreDifferent(schedule?.Server, memory.Server) ? null : schedule,
-                Stall = stored.Stalls.Count == 0 ? null : stored.Stalls.GetValueOrDefault(RecordRow.KeyOf(reader.Id)),
-                IsReset = part => stored.IsReset(reader, part),
-            };
-        }
+            Source = logs[reader.Reads].FirstOrDefault(),
+            Patience = reading.Settings.PatienceOf(reader.Name, reader.Reads),
+            Stall = stored.Stalls.Count == 0 ? null : stored.Stalls.GetValueOrDefault(RecordRow.KeyOf(reader.Id)),
+            IsReset = part => stored.IsReset(reader, part),
+        };
     }
 
     private static (Dictionary<string, QueueMemory>, List<QueueAssessment>) AssessQueues(SystemMemory memory, Reading reading)
@@ -102,9 +95,20 @@ internal static class SystemAssessor
         foreach (var queue in reading.Queues.Where(queue => !next.ContainsKey(queue.Name)))
         {
             var before = memory.Queues.GetValueOrDefault(queue.Name, QueueMemory.Empty);
-            var (after, assessment) = QueueAssessor.Assess(before, queue, reading.At);
+            var (after, assessment) = QueueAssessor.Assess(before, queue, reading.At, reading.Settings);
             next[queue.Name] = after;
             assessments.Add(assessment);
+        }
+
+        for (var index = 0; index < assessments.Count; index++)
+        {
+            if (assessments[index] is { Jobs: { } jobs, Queue: { UrgentQueues: { } urgent } queue }
+                && urgent.Any(name => next.GetValueOrDefault(name)?.Jobs?.IsBeingWorkedOff == true))
+            {
+                jobs = jobs with { OutrankedAt = jobs.ReadAt };
+                next[queue.Name] = next[queue.Name] with { Jobs = jobs };
+                assessments[index] = assessments[index] with { Jobs = jobs };
+            }
         }
 
         foreach (var (name, absent) in memory.Queues.Where(each => !next.ContainsKey(each.Key)))

@@ -33,7 +33,7 @@ internal static class DormancyReview
             idleSince = period.Since;
             var hasEvidence = (activity.ObservedAt ?? activity.RecordedAt ?? activity.WaitingSince) is not null;
             var wasInUse = hasEvidence && verdict.Problem.Since - idleSince < age;
-            var isWitnessed = stored?.IsWitnessed == true || activity.IsScheduled
+            var isWitnessed = stored?.IsWitnessed == true
                 || (wasInUse && BeganWhileWatched(verdict, activity, system, stored));
             IdlePeriod? idle = null;
             if (idleSince != activity.RecordedAt && !isWitnessed)
@@ -51,7 +51,8 @@ internal static class DormancyReview
             return verdict;
         }
 
-        if (readAt - idleSince >= age)
+        // An override's delay can exceed the age, as for a nightly group. Its alert must fire before it becomes dormant.
+        if (readAt - idleSince >= age + TimeSpan.FromMilliseconds(rule.Applied?.ForMs ?? 0))
         {
             var beganLater = verdict.Problem.Since - found.Activity?.FirstSeenAt > FirstReading;
             verdict = verdict with { IdleSince = idleSince, IsOld = !beganLater };

@@ -1,6 +1,5 @@
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment.Queues;
-using Quorate.Gateway.Operations.Health.Recency;
 using Quorate.Server.Platform.Metrics;
 using static Quorate.Common.Problems.ProblemTarget;
 using JobQueue = Quorate.Gateway.Backends.Systems.Assessed<Quorate.Contracts.SystemQueue, Quorate.Gateway.Backends.Systems.Assessment.Queues.JobAssessment>;
@@ -10,6 +9,9 @@ namespace Quorate.Gateway.Operations.Health.Rules;
 /// <summary>Reports the assessments of job queues as findings. A value that is not available raises no problem.</summary>
 internal sealed class JobRules(SystemRules systems) : IRuleArea
 {
+    /// <summary>An idle worker takes a ready job sooner.</summary>
+    private const int IdleSeconds = 60;
+
     public AreaFacts Read(DateTimeOffset now) => new Facts(systems.Read(now));
 
     [Finds(ProblemKinds.JobsUnattended)]
@@ -24,7 +26,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         from queue in facts.Queues
         let assessed = queue.Assessment
         where assessed.Trend?.GrowthPerSecond is null or > 0 && assessed.Wait != JobWait.Unattended
-        select Finding.OfGrowth(Of(queue.Row), new() { Jobs = WaitingOf(queue) }, assessed.Waiting, assessed.Trend, assessed.ReadAt);
+        let found = Finding.OfGrowth(Of(queue.Row), new() { Jobs = WaitingOf(queue) }, assessed.Waiting, assessed.Trend, assessed.ReadAt)
+        select found with { Grace = assessed.BusyWith == JobObstacles.UrgentQueue ? Finding.MaxGrace : default };
 
     [Finds(ProblemKinds.JobsBehind)]
     public static IEnumerable<Finding> Behind(Facts facts) =>
@@ -33,25 +36,9 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     [Finds(ProblemKinds.JobsFailed)]
     public static IEnumerable<Finding> Failed(Facts facts)
     {
-        var retried = facts.Open.Select(alert => alert.Problem).Where(RetryWave.IsIn)
-            .Select(problem => problem.Subject).ToHashSet();
-        foreach (var queue in facts.Queues)
-        {
-            var assessed = queue.Assessment;
-            var mayStillRetry = assessed.AreRetriesUnknown && retried.Count > 0 && retried.Contains(queue.Row.Id);
-            if (assessed.Failing is { } wave && !AreDying(assessed, wave))
-            {
-                yield return OfRetries(queue, wave);
-            }
-            else if (assessed.Jobs.Failed is > 0 and { } failed && !mayStillRetry)
-            {
-                yield return new(Of(queue.Row), new() { Jobs = new() { Failed = failed } }, failed)
-                {
-                    Failures = assessed.Queue.FailureTimes,
-                    ReadAt = assessed.Queue.FailuresReadAt ?? assessed.ReadAt,
-                };
-            }
-        }
+        var open = facts.Open.Select(alert => alert.Problem).ToLookup(problem => problem.Subject);
+        return facts.Queues.Select(queue => FailureFindings.Of(queue, open.Count == 0 ? null : open[queue.Row.Id].FirstOrDefault()))
+            .OfType<Finding>();
     }
 
     [Finds(ProblemKinds.JobsPaused)]
@@ -68,12 +55,18 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             ReadAt = queue.Assessment.ReadAt,
         };
 
-    /// <summary>The rule compares the longer of the two waits.</summary>
+    /// <summary>The rule compares the longest wait.</summary>
     private static Finding OfBacklog(JobQueue queue)
     {
         var assessed = queue.Assessment;
         var wait = assessed.ReadyWait;
         var basis = assessed.Queue.Counts.OldestAt is null ? JobWaitBases.NoDecrease : JobWaitBases.OldestReady;
+        if (assessed.ReservedWait.Value > wait.Value)
+        {
+            wait = assessed.ReservedWait;
+            basis = JobWaitBases.OldestReserved;
+        }
+
         var isOverdue = assessed.OverdueWait.TotalSeconds > wait.Value;
         if (isOverdue)
         {
@@ -83,6 +76,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
         // Bull delays the jobs that exceed its rate limit. Any other overdue jobs must be seen to drain.
         var mayDrain = assessed.MayDrain && (!isOverdue || assessed.IsThrottled || assessed.Trend?.GrowthPerSecond < 0);
+        mayDrain |= assessed.BusyWith switch
+        {
+            JobObstacles.LongJobs => assessed.Trend is not ({ GrowthPerSecond: > 0 } or { EmptyInSeconds: > TrendTrack.MaxDrainSeconds }),
+            var work => work is not null,
+        };
         var evidence = WaitingOf(queue) with
         {
             WaitMinutes = (long)(wait.Value / 60),
@@ -104,30 +102,14 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         { IsThrottled: true } => JobObstacles.RateLimited,
         { Jobs.Workers: null } => JobObstacles.WorkersUnknown,
         _ when assessed.Queue.QuietWorkers == assessed.Jobs.Workers => JobObstacles.WorkersQuiet,
-        { Jobs: { Library: JobLibraries.Rq, Overdue: > 0 } } => JobObstacles.NeedsScheduler,
+        { BusyWith: { } work } => work,
+
+        // The registration of a killed worker lasts for minutes. A worker that lacks only a scheduler takes ready jobs.
+        { Jobs.Active: 0, ReadyWait.Value: >= IdleSeconds } when (assessed.ReadAt - assessed.FellAt).TotalSeconds >= IdleSeconds =>
+            JobObstacles.NoJobTaken,
+        { Jobs: { Library: JobLibraries.Rq, Overdue: > 0 }, ReadyWait.Value: < IdleSeconds } => JobObstacles.NeedsScheduler,
         _ => null,
     };
-
-    /// <summary>Whether many jobs have just run out of retries. Their wave is then the more important one.</summary>
-    private static bool AreDying(JobAssessment assessed, FailingJobs wave)
-    {
-        var from = Math.Max(wave.Since.ToUnixTimeSeconds(), assessed.ReadAt.ToUnixTimeSeconds() - FailureWave.MinQuiet);
-        return assessed.Queue.FailureTimes?.CountSince(from) >= Math.Max(FailureSurge.MinCount, wave.Count / 4);
-    }
-
-    /// <summary>The two counts are not added, so each must meet a raised threshold by itself.</summary>
-    private static Finding OfRetries(JobQueue queue, FailingJobs wave)
-    {
-        var failed = queue.Assessment.Jobs.Failed ?? 0;
-        var evidence = new JobsEvidence { Failing = wave.Count, FailingState = wave.State, Failed = failed, IsAtLeast = wave.IsAtLeast };
-        return new(Of(queue.Row), new() { Jobs = evidence }, wave.Count, Measure: Math.Max(wave.Count, failed))
-        {
-            Failures = FailureTimes.Of([wave.Since, wave.LastAt], wave.IsAtLeast),
-            BeganAt = wave.Since,
-            NewFaultAt = wave.IsChange ? wave.Since : null,
-            ReadAt = queue.Assessment.ReadAt,
-        };
-    }
 
     /// <summary>A Celery queue has the state <c>failed</c> only while the gateway may watch it.</summary>
     private static bool IsNoLongerWatched(HealthProblem problem, JobQueueView? jobs) =>
@@ -137,7 +119,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     private static JobsEvidence WaitingOf(JobQueue queue)
     {
         var jobs = queue.Assessment.Jobs;
-        return new() { Ready = jobs.Ready, Overdue = jobs.Overdue, IsPaused = jobs.IsPaused == true };
+        var reserved = jobs.Reserved - (jobs.Overdue ?? 0);
+        return new() { Ready = jobs.Ready, Overdue = jobs.Overdue, Reserved = reserved > 0 ? reserved : null, IsPaused = jobs.IsPaused == true };
     }
 
     public sealed record Facts(SystemFacts Systems) : AreaFacts
@@ -151,19 +134,24 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
             // While the workers are unknown, only a decrease of the ready jobs proves that one has arrived.
             if (problem.Kind == ProblemKinds.JobsUnattended && assessed is { Wait: JobWait.ForWorkers, Jobs.Workers: null }
-                && (assessed.IsFirstWait || assessed.FellAt <= problem.Since || assessed.Jobs.Overdue > 0))
+                && (assessed.IsFirstWait || assessed.FellAt <= problem.Since || assessed.Waiting > assessed.Jobs.Ready))
             {
                 return true;
             }
 
             if (RetryWave.IsIn(problem))
             {
-                return assessed?.AreRetriesUnknown == true || Systems.IsUnknown(problem);
+                return (assessed is not null && FailureFindings.MayStillRetry(assessed, problem)) || Systems.IsUnknown(problem);
             }
 
             if (IsNoLongerWatched(problem, jobs))
             {
                 return false;
+            }
+
+            if (problem.Kind == ProblemKinds.JobsFailed && FailureFindings.MayHideFailures(assessed?.Expected, problem))
+            {
+                return true;
             }
 
             // A gateway that has just started is still counting the overdue jobs of a shared set.
@@ -184,9 +172,12 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             var assessed = Find(problem);
             if (RetryWave.IsIn(problem) && assessed is { Failing: null })
             {
-                return new(
-                    AlertEndings.Cleared,
-                    "The jobs had stopped failing. They had succeeded, were removed, or were waiting for a later retry.");
+                return new(AlertEndings.Cleared, "None of the failing jobs waited for a retry any more.");
+            }
+
+            if (problem.Kind == ProblemKinds.JobsFailed && assessed is { Expected.Unexpected: 0, Jobs.Failed: > 0 })
+            {
+                return new(AlertEndings.Cleared, "The newest failed jobs had only expected errors, which did not surge.");
             }
 
             if (IsNoLongerWatched(problem, assessed?.Jobs))

@@ -1,44 +1,50 @@
+using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 using Reader = Quorate.Gateway.Backends.Systems.Assessed<Quorate.Contracts.SystemLag, Quorate.Gateway.Backends.Systems.Assessment.Readers.ReaderAssessment>;
 
 namespace Quorate.Gateway.Operations.Health.Rules;
 
-/// <summary>
-/// Reports the assessments of consumer groups and replicas as findings, and says how long routine work lasts.
-/// </summary>
+/// <summary>Reports the assessments of consumer groups and replicas as findings.</summary>
 internal static class ReaderFindings
 {
-    /// <summary>
-    /// The longest commit interval, or time for one message, that is assumed until the gateway knows better.
-    /// </summary>
-    private static readonly TimeSpan SlowConsumer = TimeSpan.FromMinutes(5);
+    /// <summary>A pause up to this multiple of the earlier ones can be the next of them.</summary>
+    private const double SimilarPause = 1.5;
+
+    /// <summary>A loss is certain, so it waits only for a second reading.</summary>
+    private static readonly TimeSpan DelayOfLoss = TimeSpan.FromSeconds(30);
+
+    /// <summary>By then, a reader that does not advance is stuck, and raises only that alert.</summary>
+    private static readonly TimeSpan FirstReadings = ObjectSettings.DefaultPatience + TimeSpan.FromMinutes(1);
 
     /// <summary>A server that is down has the problem of its member.</summary>
-    public static bool IsStuck(Reader reader) =>
-        (reader.Assessment.IsStuck || reader.Row.Lost > 0)
-        && reader.Row is not { Type: "replica", IsDown: true };
+    public static bool IsStuck(Reader reader) => (reader.Assessment.IsStuck || reader.Row.Lost > 0) && !reader.Assessment.Reader.IsDown;
 
     public static Finding Stuck(Reader reader, SystemFacts facts)
     {
         var (row, assessed) = reader;
+        var target = ProblemTarget.Of(row);
+        var stuck = assessed.IsStuck ? assessed.Stillest : null;
         var evidence = new LagEvidence
         {
-            State = assessed.IsStuck ? row.State : null,
+            State = stuck is null ? null : StateOf(row, facts.Open.FirstOrDefault(alert => alert.Problem.Subject == target.Subject)),
             Behind = row.Behind,
             Unit = row.Unit,
             IsAtLeast = row.IsCountCapped,
             HasLostRecords = row.Lost > 0,
             Lost = row.Lost,
             LacksCommit = row.Caveats?.Contains(SystemCaveats.NoCommit) == true,
+            OpenTransactionAt = assessed.Reader.Members == 0 ? null : stuck?.Last.OpenTransactionAt,
+            Partition = stuck?.Last.OpenTransactionAt is null ? null : stuck.Last.Partition,
+            RegularPauseSeconds = RegularPauseOf(stuck, facts.Now),
         };
-        var cause = row.Lost > 0 ? SystemCauses.RecordsLost : null;
-        return new(ProblemTarget.Of(row), new() { Lag = evidence }, row.Behind + (row.Lost ?? 0))
+        return new(target, new() { Lag = evidence }, row.Behind + (row.Lost ?? 0), stuck?.CountsFrom)
         {
-            Cause = cause,
+            Cause = CauseOf(evidence, assessed),
             IsValueAtLeast = row.IsCountCapped,
             Activity = assessed.Activity,
-            BeganAt = assessed.StoppedAt,
-            Grace = GraceOfStop(reader, facts),
-            GraceFrom = facts.ChangedAt.GetValueOrDefault(row.System),
+            BeganAt = StopOf(stuck, row.LastReadAt),
+            MaxDelay = row.Lost > 0 ? DelayOfLoss : null,
+            Grace = row.Lost > 0 && MayBeDormant(reader, facts) ? ObjectSettings.DefaultPatience : default,
         };
     }
 
@@ -50,11 +56,48 @@ internal static class ReaderFindings
         {
             IsLowerBound = assessed.Age.IsAtLeast,
             IsValueAtLeast = assessed.Age.IsAtLeast,
+            IsAllowed = assessed.Evidence.IsPausing,
             Activity = assessed.Activity,
             Grace = assessed.MayDrain ? Finding.MaxGrace : GraceOfAge(reader, facts),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(row.System),
         };
     }
+
+    /// <summary>Whether a problem predates this gateway's polls, and its reader has not advanced since.</summary>
+    public static bool MayPersist(HealthProblem problem, ReaderAssessment? reader) =>
+        reader is { IsStuck: false, Stillest: { } part } && part.CountsFrom == part.FirstAt && problem.Since < part.FirstAt;
+
+    /// <summary>A member that returns has no commit yet. That does not turn a stop into a stall.</summary>
+    private static string StateOf(SystemLag row, AlertView? alert) =>
+        alert?.Problem.Evidence.Lag?.State == SystemStates.Stopped ? SystemStates.Stopped : row.State;
+
+    private static string? CauseOf(LagEvidence evidence, ReaderAssessment assessed) => evidence switch
+    {
+        { HasLostRecords: true } => SystemCauses.RecordsLost,
+        { OpenTransactionAt: not null } => SystemCauses.OpenTransaction,
+        _ when assessed.Reader.HasNeverCommitted => SystemCauses.NeverCommitted,
+        _ => null,
+    };
+
+    private static double? RegularPauseOf(PartitionProgress? stuck, DateTimeOffset now) =>
+        stuck?.Pauses.Regular is { } pause && now - stuck.CountsFrom <= SimilarPause * pause ? Math.Round(pause.TotalSeconds) : null;
+
+    /// <summary>A poll sees the last move late. A stream has its time, and the wait begins with the next record.</summary>
+    private static DateTimeOffset? StopOf(PartitionProgress? stuck, DateTimeOffset? lastReadAt)
+    {
+        if (stuck is not { IsUnchanged: false })
+        {
+            return null;
+        }
+
+        var stop = new[] { lastReadAt, stuck.Arrivals.At }.Max();
+        return stuck.CountsFrom - stop <= Arrivals.Tolerance ? stop : null;
+    }
+
+    /// <summary>The records that date the unused groups of a large system are probed over several polls.</summary>
+    private static bool MayBeDormant(Reader reader, SystemFacts facts) =>
+        reader is { Row.Behind: > 0, Assessment.Activity: { ObservedAt: null, RecordedAt: null, WaitingSince: null } }
+        && facts.SystemOf(ProblemTarget.Of(reader.Row))?.View.DormantAfterMs > 0;
 
     /// <summary>
     /// Timestamps can be backdated, so a new gateway first observes the lag itself. An alert that was pending before
@@ -62,36 +105,13 @@ internal static class ReaderFindings
     /// </summary>
     private static TimeSpan GraceOfAge(Reader reader, SystemFacts facts)
     {
-        var assessed = reader.Assessment;
-        if (!assessed.IsAgeUnverified || facts.Now - assessed.FirstSeenAt >= SlowConsumer)
+        if (reader.Assessment.Oldest is not { Arrivals.PredatesPolls: true } oldest || facts.Now - oldest.FirstAt >= FirstReadings)
         {
             return default;
         }
 
         var subject = ProblemTarget.Of(reader.Row).Subject;
-        var wasPending = facts.Open.Any(
-            alert => alert.Problem.Subject == subject && alert.Problem.Since < assessed.FirstSeenAt);
-        return wasPending && assessed.HasPace ? default : SlowConsumer;
-    }
-
-    private static TimeSpan GraceOfStop(Reader reader, SystemFacts facts)
-    {
-        var (row, assessed) = reader;
-        var system = facts.SystemOf(ProblemTarget.Of(row))?.View;
-
-        // The records that date the unused groups of a large system are probed over several polls.
-        var isUndated = assessed.Activity is { ObservedAt: null, RecordedAt: null, WaitingSince: null };
-        return row switch
-        {
-            { Behind: > 0 } when isUndated && system?.DormantAfterMs > 0 => SlowConsumer,
-            { Lost: > 0 } => default,
-            { Type: not "group" } => Restarts.Grace,
-            _ when system?.IsSimulated == true => default,
-
-            // A consumer that assigns its own partitions is no member, and one that retries an entry leaves it pending.
-            _ when assessed.IsUndecided => SlowConsumer,
-            { Members: > 0 } when row.Pending == row.Behind && assessed.StillFor < SlowConsumer => SlowConsumer,
-            _ => default,
-        };
+        var wasPending = facts.Open.Any(alert => alert.Problem.Subject == subject && alert.Problem.Since < oldest.FirstAt);
+        return wasPending && oldest.MovedAt - oldest.FirstAt >= Arrivals.Tolerance ? default : FirstReadings;
     }
 }

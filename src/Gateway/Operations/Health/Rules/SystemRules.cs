@@ -49,7 +49,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             { View.ReadAt: null } => true,
             var system when CoverageFindings.MayHide(system, problem) => true,
             _ when IsUnread(RowOf(target)) => true,
-            _ when problem.Kind == ProblemKinds.ReaderStuck && ReaderOf(target)?.IsUndecided == true => true,
+            _ when problem.Kind == ProblemKinds.ReaderStuck && ReaderFindings.MayPersist(problem, ReaderOf(target)) => true,
 
             // A gateway that has just started needs several polls to call a silent broker unreachable.
             var system when problem.Cause == SystemCauses.NoResponse =>

@@ -103,6 +103,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
                 FailureTimes = SharedFailuresOf(each.Item, row.Jobs!.Failed),
                 Gaps = each.Item.Sets.Any(own.Denied.Contains) ? [DeniedGap] : [],
                 LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
+                ReservedSince = row.Jobs.Reserved > 0 ? ReservedSince(each.Item) : null,
                 ReturnedSince = ends.Min(job => job.ReturnedSince),
             };
         });
@@ -114,7 +115,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     private static object[][] CountersOf(JobLayout layout) =>
         layout.LastIdKey is { } key ? [.. layout.LengthCommands, ["GETRANGE", key, 0, 20]] : layout.LengthCommands;
 
-    /// <summary>Each added job increments the last id, also one with its own id. Nothing counts finished jobs.</summary>
+    /// <summary>Each addition increments the last id, also that of a duplicate. Nothing counts finished jobs.</summary>
     private static long? AddedOf(JobLayout layout, RedisResult[] counters)
     {
         if (layout.LastIdKey is null || counters[^1].IsNull)
@@ -272,6 +273,10 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             : set.IsShared ? _tallies.GetValueOrDefault(set)?.Counts?.GetValueOrDefault(layout.Queue)
             : size;
     }
+
+    private DateTimeOffset? ReservedSince(JobLayout layout) => _tallies.Values
+        .Where(tally => tally.ReservedSince.ContainsKey(layout.Queue))
+        .Min(tally => (DateTimeOffset?)tally.ReservedSince[layout.Queue]);
 
     /// <returns>Null unless the queue has failed jobs in a set that all queues share.</returns>
     private FailureTimes? SharedFailuresOf(JobLayout layout, long? failed)

@@ -206,7 +206,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         Add(slice.Counts, job.Queue);
         slice.Due.Add(job, Reader.Now);
         slice.Failures.Add(job.Queue, entry, store.Time.GetUtcNow());
-        if (job.Failing is not null && slice.Failing.Count < RetrySample.ExactJobs)
+        if (KeepsRetry(job) && slice.Failing.Count < RetrySample.ExactJobs)
         {
             slice.Failing.Add(job);
         }

@@ -41,6 +41,9 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
     /// <summary>The queues that have overdue jobs. It is replaced with <see cref="Counts"/>.</summary>
     public Dictionary<string, OverdueJobs> Overdue { get; protected set; } = [];
 
+    /// <summary>When the oldest reserved job of each queue was first counted. It is replaced with <see cref="Counts"/>.</summary>
+    public Dictionary<string, DateTimeOffset> ReservedSince { get; protected set; } = [];
+
     /// <summary>Whether the set has changed in ways that <see cref="Counts"/> does not reflect yet.</summary>
     public bool IsCounting { get; protected set; }
 
@@ -70,6 +73,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
             Reset();
             Failures = new();
             Overdue = [];
+            ReservedSince = [];
             _queues.Clear();
             IsCounting = false;
             Publish([], 0, []);
@@ -88,6 +92,19 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
         {
             counts[queue] = counts.GetValueOrDefault(queue) + jobs;
         }
+    }
+
+    /// <summary>Old retries only keep an alert open, so a large set contributes an even sample of them.</summary>
+    protected bool KeepsRetry(TalliedJob job)
+    {
+        if (job.Failing is not { } failing)
+        {
+            return false;
+        }
+
+        var isOld = reader.Now - failing.FirstAt > RetryWave.Window;
+        var stride = 1 + (Size.GetValueOrDefault() / RetrySample.MaxJobs);
+        return !isOld || failing.Id.GetHashCode(StringComparison.Ordinal) % stride == 0;
     }
 
     protected abstract Task ContinueAsync();
@@ -127,7 +144,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
 
     private TalliedJob QueueOf(Job job)
     {
-        TalliedJob tallied = job.State == set.State ? new(job.Queue, job.RecentlyFailing(reader.Now)) : default;
+        TalliedJob tallied = job.State == set.State ? new(job.Queue, job.AsRetried()) : default;
         return set.HasDueTimes && job.State != JobStates.Active ? tallied with { DueAt = job.RunAt } : tallied;
     }
 }

@@ -11,6 +11,9 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
     private (long Signature, DateTimeOffset At) _counted;
     private DateTimeOffset? _nextDueAt;
 
+    /// <summary>By the fingerprint of each entry. Celery's messages have no times.</summary>
+    private Dictionary<long, ReservedJob> _reserved = [];
+
     protected override async Task ContinueAsync()
     {
         var signature = Size <= Small ? 0 : (await Reader.MeasureAsync([Set])).Signature;
@@ -27,11 +30,17 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
         {
             var entries = await pass.Walk.NextEntriesAsync();
             Charge(entries);
-            foreach (var job in await QueuesOfAsync(entries))
+            foreach (var (entry, job) in entries.Zip(await QueuesOfAsync(entries)))
             {
+                if (Set.State == JobStates.Reserved && job.Queue is { } queue)
+                {
+                    var fingerprint = entry.Fingerprint;
+                    pass.Reserved[fingerprint] = _reserved.GetValueOrDefault(fingerprint, new(queue, Reader.Now));
+                }
+
                 Add(pass.Counts, job.Queue);
                 pass.Due.Add(job, Reader.Now);
-                if (job.Failing is not null && pass.Failing.Count < RetrySample.MaxJobs)
+                if (KeepsRetry(job) && pass.Failing.Count < RetrySample.MaxJobs)
                 {
                     pass.Failing.Add(job);
                 }
@@ -50,6 +59,8 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
         Dictionary<string, OverdueJobs> overdue = [];
         pass.Due.AddTo(overdue, areAllOverdue: false);
         Overdue = overdue;
+        _reserved = pass.Reserved;
+        ReservedSince = _reserved.Values.GroupBy(job => job.Queue).ToDictionary(jobs => jobs.Key, jobs => jobs.Min(job => job.Since));
         Publish(pass.Counts, pass.Walk.Scanned, pass.Failing);
     }
 
@@ -57,7 +68,10 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
     {
         _pass = null;
         _counted = default;
+        _reserved = [];
     }
+
+    private readonly record struct ReservedJob(string Queue, DateTimeOffset Since);
 
     private sealed record Pass(JobWalk Walk, long Signature)
     {
@@ -66,5 +80,7 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
         public DueTally Due { get; } = new();
 
         public List<TalliedJob> Failing { get; } = [];
+
+        public Dictionary<long, ReservedJob> Reserved { get; } = [];
     }
 }

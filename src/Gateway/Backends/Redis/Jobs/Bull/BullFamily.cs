@@ -67,6 +67,8 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     protected string[] Prefixes => prefixes;
 
+    protected UnnamedWorkers Unnamed { get; } = new(store);
+
     /// <summary>Examines only new names. Those with a known prefix come first.</summary>
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
@@ -155,6 +157,24 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         return successors.ConvertAll(each => each.Replies is [var holder, var waits] && $"{holder}" == each.Item.Id && (long?)waits == 1
             ? each.Item with { Ties = "successor" }
             : each.Item);
+    }
+
+    /// <summary>A hash without <c>finishedOn</c> waits or runs. A sample has the jobs that run.</summary>
+    public async Task<List<string?>> StatesOfAsync(List<(JobLayout Queue, string Id)> jobs)
+    {
+        string[] fields = ["timestamp", "finishedOn"];
+        var replies = await store.ReadEachAsync(
+            jobs, job => [JobFields.Command(job.Queue.Base + job.Id, fields), ["ZSCORE", job.Queue.Base + "delayed", job.Id]]);
+        return replies.ConvertAll(each =>
+        {
+            var job = new JobFields(fields, each.Replies[0]);
+            if (job["timestamp"] is null || job["finishedOn"] is not null)
+            {
+                return null;
+            }
+
+            return each.Replies[1].IsNull ? JobStates.Ready : JobStates.Delayed;
+        });
     }
 
     public string[] ActionsOf(string state) => state switch
@@ -284,7 +304,7 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
             Details =
             [
                 ("priority", job["priority"] is not "0" and var priority ? priority : null), ("parent", job["parentKey"]), ("worker", job["pb"]),
-                ("progress", job["progress"]), ("result", job["returnvalue"]),
+                (Job.ProgressDetail, job["progress"]), ("result", job["returnvalue"]),
             ],
             Hint = options.TextOf("lifo") == "true" ? "RPUSH" : "LPUSH",
         };

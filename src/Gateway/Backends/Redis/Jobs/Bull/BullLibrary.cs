@@ -21,8 +21,8 @@ internal sealed class BullLibrary(JobStore store, string[] prefixes) : BullFamil
 
     public bool OwnsChannel(string channel) => Owns(channel);
 
-    public Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
-        BullThrottling.AddAsync(new(Store, this), Store, queues, now);
+    public async Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
+        await BullThrottling.AddAsync(new(Store, this), Store, await Unnamed.AddAsync(queues, now), now);
 
     protected override bool IsCandidate(string queue) => PrefixOf(queue)?.Length < queue.Length;
 

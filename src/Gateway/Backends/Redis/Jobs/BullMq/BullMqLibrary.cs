@@ -12,6 +12,8 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
     /// <summary>The queues without a recorded version that have shown a key or field which version 5 introduced.</summary>
     private readonly HashSet<string> _sinceVersion5 = [];
 
+    private readonly BullMqThrottling _throttling = new();
+
     public string Name => JobLibraries.BullMq;
 
     public string Title => "BullMQ";
@@ -29,8 +31,8 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
 
     protected override bool HasFlows => true;
 
-    public Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
-        BullMqThrottling.AddAsync(Store, queues, now);
+    public async Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
+        await _throttling.AddAsync(Store, await Unnamed.AddAsync(queues, now), now);
 
     protected override bool IsCandidate(string queue) => queue.LastIndexOf(':') is > 0 and var colon && colon < queue.Length - 1;
 
@@ -85,6 +87,7 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
             Limits = limits,
             Version = version,
             Option = recorded ?? "",
+            EventsKey = $"{queue}:events",
             LengthCommands = [["XLEN", $"{queue}:events"]],
 
             // The JavaScript client has recorded its version only since version 5. A lower one is that of a client in another language.

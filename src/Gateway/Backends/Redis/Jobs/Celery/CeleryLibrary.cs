@@ -176,12 +176,14 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     {
         var ids = entries.Where(entry => entry.Set.HasIds).ToList();
         var failed = new Queue<Job>(ids is [] ? [] : await Watch!.Failed.ReadAsync(ids));
+        var asked = entries.Where(entry => entry.Set.IsAsked).ToList();
+        var running = new Queue<Job>(asked is [] ? [] : await CeleryRunningTasks.ReadAsync(Watch!, asked));
         return [.. entries.Select(Decode)];
 
         Job Decode(JobEntry entry) => entry.Set switch
         {
             { HasIds: true } => failed.Dequeue(),
-            { IsAsked: true } => CeleryRoster.JobOf(entry),
+            { IsAsked: true } => running.Dequeue(),
             _ => JobOf(entry, depth),
         };
     }
@@ -196,6 +198,10 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
         return await Watch.Results.ReadAsync([.. ids]).ToDictionaryAsync(each => each.Item1, each => each.Item2.Error);
     }
+
+    /// <summary>Without <c>acks_late</c>, a running task is no longer in the broker.</summary>
+    public Task<List<string?>> StatesOfAsync(List<(JobLayout Queue, string Id)> jobs) => Task.FromResult(
+        jobs.ConvertAll(job => Watch?.Workers.Current.Running.Contains(job.Id) == true ? JobStates.Active : null));
 
     public RedisValue DataOf(Job job) => job.State == JobStates.Failed ? CeleryFailedTasks.RetryOf(job) : job.Hint;
 

@@ -89,7 +89,10 @@ internal static class HangfireJob
         var (type, message) = (state["ExceptionType"] ?? failed.TextOf("ExceptionType"), state["ExceptionMessage"] ?? failed.TextOf("ExceptionMessage"));
 
         // RetryCount alone proves nothing, because a manual retry keeps it.
-        var isRetried = state["Reason"]?.StartsWith("Retry attempt", StringComparison.Ordinal) == true;
+        // The scheduler and the worker replace the reason of a retry, so only the history has it then.
+        var retry = history.FindLastIndex(each => IsRetry(each.TextOf("Reason")));
+        var followsRetry = retry > history.FindLastIndex(each => each.TextOf("State") is "Failed" or "Succeeded" or "Deleted");
+        var isRetried = IsRetry(state["Reason"]) || (followsRetry && state["State"] is "Enqueued" or "Processing");
         var failedAt = JobData.TimeOf(failed.TextOf("FailedAt")) ?? state.Time("EnqueuedAt");
         var failing = new FailingJob(IdOf(entry), job.Number("RetryCount"), failedAt);
         return new(entry, IdOf(entry))
@@ -116,6 +119,8 @@ internal static class HangfireJob
 
         JsonElement Last(string name) => history.FindLast(each => each.TextOf("State") == name);
     }
+
+    private static bool IsRetry(string? reason) => reason?.StartsWith("Retry attempt", StringComparison.Ordinal) == true;
 
     /// <summary>Each argument is a string that contains JSON.</summary>
     private static byte[] ArgumentsOf(byte[]? stored) => JobData.Json(stored).Elements() is [_, ..] all

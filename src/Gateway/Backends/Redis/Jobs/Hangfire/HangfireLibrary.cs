@@ -50,6 +50,8 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     public IJobEditor Editor { get; } = new HangfireEditor();
 
+    private string RowPrefix => prefix == "{hangfire}:" ? "hangfire:" : prefix + "hangfire:";
+
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
         if (_known is null && !Registries.Any(found.Contains))
@@ -61,12 +63,12 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
         var servers = await store.ReadEachAsync(
             await store.MembersAsync(prefix + "servers"),
             id => [JobFields.Command($"{prefix}server:{id}", fields), ["LRANGE", $"{prefix}server:{id}:queues", 0, JobSite.MaxQueues]]);
-        var served = (from server in servers
-                      let times = new JobFields(fields, server.Replies[0])
-                      where store.Time.GetUtcNow() - (times.Time("Heartbeat") ?? times.Time("StartedAt")) < ServerTimeout
-                      from queue in JobData.Strings(server.Replies[1]).Distinct()
-                      select queue).CountBy(queue => queue).ToDictionary();
-        var queues = (await store.MembersAsync(prefix + "queues")).Union(served.Keys).ToList();
+        var served = new ServedQueues(
+            from server in servers
+            let times = new JobFields(fields, server.Replies[0])
+            where store.Time.GetUtcNow() - (times.Time("Heartbeat") ?? times.Time("StartedAt")) < ServerTimeout
+            select JobData.Strings(server.Replies[1]));
+        var queues = (await store.MembersAsync(prefix + "queues")).Union(served.Names).ToList();
         var overdue = await HangfireSchedules.ReadOverdueAsync(store, prefix);
         _known = new(served, overdue);
         return [.. queues.Union(overdue.Keys)];
@@ -77,11 +79,12 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
         Task.FromResult(queues.ConvertAll(WithRecurringJobs));
 
     public JobLayout LayoutOf(string queue) => new(
-        $"{(prefix == "{hangfire}:" ? "" : prefix)}hangfire:{queue}", queue, prefix,
+        RowPrefix + queue, queue, prefix,
         [new(JobStates.Ready, $"{prefix}queue:{queue}", JobSetKind.List, IsReversed: true), .. _shared])
     {
         LengthCommands = [["LLEN", $"{prefix}queue:{queue}:dequeued"], ["LLEN", prefix + "deleted"]],
-        Workers = _known!.Workers.GetValueOrDefault(queue),
+        Workers = _known!.Served.WorkersOf(queue),
+        UrgentQueues = _known.Served.MoreUrgentThan(queue, RowPrefix),
         ConsequenceOf = action => action == SystemActions.RunJobs
             ? "A job that has never been enqueued becomes due now, and Hangfire's scheduler chooses its queue. Job filters do not run for other jobs."
             : "Job filters do not run for this change of state.",
@@ -100,6 +103,18 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
         HangfireJob.ReadAsync(store, prefix, entries, depth);
+
+    public async Task<List<string?>> StatesOfAsync(List<(JobLayout Queue, string Id)> jobs)
+    {
+        var states = await store.ReadEachAsync(jobs, job => [["HGET", $"{prefix}job:{job.Id}", "State"]]);
+        return states.ConvertAll(each => (string?)each.Replies[0] switch
+        {
+            "Scheduled" => JobStates.Delayed,
+            "Enqueued" => JobStates.Ready,
+            "Processing" => JobStates.Active,
+            _ => null,
+        });
+    }
 
     public async Task<QueueRemains> RemainsOfAsync(JobLayout layout) =>
         new("Hangfire creates the queue again with its next job.")
@@ -129,5 +144,5 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
         return queue.With((recurring + new OverdueJobs(count, jobs.OldestOverdueAt)).ApplyTo(jobs));
     }
 
-    private sealed record Installation(Dictionary<string, int> Workers, Dictionary<string, OverdueJobs> OverdueSchedules);
+    private sealed record Installation(ServedQueues Served, Dictionary<string, OverdueJobs> OverdueSchedules);
 }

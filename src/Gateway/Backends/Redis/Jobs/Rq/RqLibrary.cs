@@ -42,9 +42,9 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
         string[] fields = ["queues", "version", "death"];
         var workers = (await store.ReadEachAsync(await store.MembersAsync(prefix + "workers"), key => [JobFields.Command(key, fields)]))
             .Select(each => new JobFields(fields, each.Replies[0])).Where(worker => worker["queues"] is not null && worker["death"] is null).ToList();
-        var served = workers.SelectMany(worker => worker["queues"]!.Split(',').Distinct()).CountBy(queue => queue).ToDictionary();
+        var served = new ServedQueues(workers.Select(worker => worker["queues"]!.Split(',')));
         var queues = (await store.MembersAsync(prefix + "queues")).Select(key => JobData.After(key, prefix + "queue:")).OfType<string>()
-            .Union(served.Keys).ToList();
+            .Union(served.Names).ToList();
         var version = workers.Select(worker => worker["version"]).OfType<string>().OrderBy(each => WhyReadOnly(each) is null).FirstOrDefault();
         var isSuspended = (long?)(await store.ReadAsync([["EXISTS", prefix + "suspended"]]))[0] == 1;
         var candidates = found.Select(key => JobData.After(key, prefix + Deferred)).OfType<string>().Union(_unregistered)
@@ -68,7 +68,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
             new(JobStates.Completed, $"{prefix}finished:{queue}", JobSetKind.SortedSet, IsReversed: true) { Expires = true },
         ])
     {
-        Workers = _known!.Workers.GetValueOrDefault(queue),
+        Workers = _known!.Served.WorkersOf(queue),
+        UrgentQueues = _known.Served.MoreUrgentThan(queue, prefix),
         IsPaused = _known.IsSuspended,
         Version = _known.Version,
         ReadOnlyReason = WhyReadOnly(_known.Version),
@@ -88,6 +89,13 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 
     public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
         RqJob.ReadAsync(store, prefix, entries, depth);
+
+    public async Task<List<string?>> StatesOfAsync(List<(JobLayout Queue, string Id)> jobs)
+    {
+        var statuses = await store.ReadEachAsync(jobs, job => [["HGET", $"{prefix}job:{job.Id}", "status"]]);
+        var states = statuses.Select(each => RqJob.StateOf((string?)each.Replies[0]));
+        return [.. states.Select(state => state is JobStates.Failed or JobStates.Completed ? null : state)];
+    }
 
     public Task<QueueRemains> RemainsOfAsync(JobLayout layout) => Task.FromResult(new QueueRemains(
         "RQ creates the queue again with its next job. The gateway does not know the schedules of rq-scheduler or rq cron.")
@@ -114,5 +122,5 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 
     private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 1, 2);
 
-    private sealed record Installation(Dictionary<string, int> Workers, string? Version, bool IsSuspended);
+    private sealed record Installation(ServedQueues Served, string? Version, bool IsSuspended);
 }

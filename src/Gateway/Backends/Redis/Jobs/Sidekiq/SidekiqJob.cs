@@ -136,6 +136,7 @@ internal static class SidekiqJob
             return new(id, rescues + retries + 1, FailureTimeOf(job))
             {
                 FirstAt = JobData.TimeOf(job.NumberOf("failed_at")),
+                Rescues = rescues,
 
                 // Sidekiq keeps any other job that it gives up.
                 MaxAttempts = job.TextOf("dead") == "false" ? rescues + job.NumberOf("retry") + 1 : null,
@@ -149,7 +150,7 @@ internal static class SidekiqJob
 
         // The keys are the classes that retry_on names. The message is not stored.
         var error = JobData.Cut(rescued[^1].Key.Trim('[', ']'), Job.ListedBytes);
-        return new(id, rescues, JobData.TimeOf(job.NumberOf("created_at"))) { Error = error };
+        return new(id, rescues, JobData.TimeOf(job.NumberOf("created_at"))) { Error = error, Rescues = rescues };
     }
 
     private static DateTimeOffset? FailureTimeOf(JsonElement job) =>

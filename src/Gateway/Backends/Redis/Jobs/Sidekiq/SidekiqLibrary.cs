@@ -75,25 +75,26 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
             return [];
         }
 
-        var workers = CountByQueue(processes.Select(process => process.Info));
+        var workers = QueuesOf(processes.Select(process => process.Info));
         var versions = processes.Select(process => process.Info.TextOf("version")).OfType<string>();
 
         // Without a process, an empty set shows that no job is active.
         var known = _known = new(
-            [.. queues, .. workers.Keys], workers, [.. processes.Select(process => process.Id)],
+            [.. queues, .. workers.Names], workers, [.. processes.Select(process => process.Id)],
             [.. processes.Select(process => $"{process.Id}:{process.Work}").DefaultIfEmpty(":work")
                 .Select(key => new JobSet(JobStates.Active, prefix + key, JobSetKind.Hash) { IsShared = true })],
             versions.OrderBy(version => WhyReadOnly(version) is null).FirstOrDefault() ?? _known?.Version)
         {
-            Quiet = CountByQueue(processes.Where(process => process.IsQuiet).Select(process => process.Info)),
+            Quiet = QueuesOf(processes.Where(process => process.IsQuiet).Select(process => process.Info)),
         };
         return known.Queues;
     }
 
     public JobLayout LayoutOf(string queue) => new($"{prefix}sidekiq:{queue}", queue, prefix, [ReadyOf(queue), .. SharedSets])
     {
-        Workers = _known!.Workers.GetValueOrDefault(queue),
-        QuietWorkers = _known.Quiet.GetValueOrDefault(queue),
+        Workers = _known!.Served.WorkersOf(queue),
+        QuietWorkers = _known.Quiet.WorkersOf(queue),
+        UrgentQueues = _known.Served.MoreUrgentThan(queue, $"{prefix}sidekiq:"),
         Version = _known.Version,
         ReadOnlyReason = WhyReadOnly(_known.Version),
         ConsequenceOf = _ => "Sidekiq middleware and callbacks, such as those for unique jobs, do not run for this change.",
@@ -150,9 +151,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
     public RedisValue DataOf(Job job) => SidekiqJob.Enqueued(job.Entry, store.Time.GetUtcNow());
 
-    private static Dictionary<string, int> CountByQueue(IEnumerable<JsonElement> processes) => processes
-        .SelectMany(info => info.Member("queues").Elements().Select(queue => queue.AsText()).OfType<string>().Distinct())
-        .CountBy(queue => queue).ToDictionary();
+    private static ServedQueues QueuesOf(IEnumerable<JsonElement> processes) =>
+        new(processes.Select(info => info.Member("queues").Elements().Select(queue => queue.AsText()).OfType<string>()));
 
     /// <summary>The statistics, and the running jobs of a process.</summary>
     private static bool IsBookkeeping(string name) => name.StartsWith("stat:", StringComparison.Ordinal)
@@ -174,10 +174,10 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
                 && (await store.ReadAsync([["EXISTS", prefix + "stat:processed"], ["EXISTS", prefix + "stat:failed"]])).All(each => (long?)each == 1));
     }
 
-    private sealed record Installation(HashSet<string> Queues, Dictionary<string, int> Workers, HashSet<string> Processes, JobSet[] Work, string? Version)
+    private sealed record Installation(HashSet<string> Queues, ServedQueues Served, HashSet<string> Processes, JobSet[] Work, string? Version)
     {
-        /// <summary>The processes that take no more jobs, by queue.</summary>
-        public required Dictionary<string, int> Quiet { get; init; }
+        /// <summary>The processes that take no more jobs.</summary>
+        public required ServedQueues Quiet { get; init; }
 
         /// <summary>A registry that was too large to read completely can contain any name.</summary>
         public bool MayHave(string queue) => Queues.Count > JobSite.MaxQueues || Queues.Contains(queue);

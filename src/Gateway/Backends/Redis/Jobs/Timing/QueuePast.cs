@@ -1,4 +1,5 @@
 using Quorate.Gateway.Backends.Adapters;
+using Quorate.Gateway.Backends.Adapters.Observed;
 using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 
 namespace Quorate.Gateway.Backends.Redis.Jobs.Timing;
@@ -15,6 +16,11 @@ internal sealed class QueuePast
     public QueueActivity Activity => field ??= new();
 
     public RetrySample Retries { get; } = new();
+
+    public ProgressSample Progress { get; } = new();
+
+    /// <summary>See <see cref="ErrorSamples"/>.</summary>
+    public ErrorObservation? Errors { get; set; }
 
     /// <summary>Adds the times to the rows of one library. A failed read keeps the last ones, and is a gap.</summary>
     public static async Task<List<JobQueue>> AddTimesAsync(
@@ -35,6 +41,7 @@ internal sealed class QueuePast
 
         await reading.OrGapAsync(QueueActivity.ReadAsync(store, reader, queues.FindAll(HasReadyTime), now));
         await reading.OrGapAsync(RetrySample.ReadAsync(store, counter, queues, now));
+        await reading.OrGapAsync(ProgressSample.ReadAsync(reader, queues, now));
         return queues.ConvertAll(queue => queue.Past.Complete(queue with { Gaps = [.. queue.Gaps, .. reading.Gaps] }));
     }
 

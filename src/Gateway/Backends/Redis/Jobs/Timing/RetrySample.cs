@@ -6,7 +6,8 @@ namespace Quorate.Gateway.Backends.Redis.Jobs.Timing;
 
 /// <summary>
 /// Finds the jobs of one queue that wait for a retry. It samples the queue's own sets, and takes the jobs in shared
-/// sets from their tallies. A queue is read only after its counts have changed, or while its failing jobs change.
+/// sets from their tallies. A job that a sample has lost stays until its library shows that it has ended.
+/// A queue is read only after its counts have changed, or while its failing jobs change.
 /// </summary>
 internal sealed class RetrySample
 {
@@ -29,6 +30,9 @@ internal sealed class RetrySample
     /// <summary>The jobs whose errors one poll looks up apart from them.</summary>
     private const int MaxLookups = 200;
 
+    /// <summary>The lost jobs that one poll looks up.</summary>
+    private const int MaxLost = 10_000;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
     /// <summary>Time alone can end an outage for this long after its last failure.</summary>
@@ -49,7 +53,7 @@ internal sealed class RetrySample
         var budget = (long)EntriesPerPoll;
         var due = queues.Where(queue => queue.Past.Retries.IsDue(queue, now))
             .OrderBy(queue => queue.Past.Retries.Latest?.At);
-        var taken = new List<(JobQueue Queue, List<FailingJob> Shared)>();
+        var taken = new List<(JobQueue Queue, List<FailingJob> Failing)>();
         foreach (var queue in due.TakeWhile(_ => budget > 0))
         {
             if (counter.FailingIn(queue.Layout) is { } shared)
@@ -66,10 +70,21 @@ internal sealed class RetrySample
         var pages = await reader.PagesAsync(ranges, abbreviates: true);
         var entries = pages.SelectMany(page => page.Entries).ToLookup(entry => entry.Set);
         var unknown = taken.SelectMany(each => each.Queue.Past.Retries.Unknown(EntriesOf(each.Queue)));
-        var found = await FindAsync(reader, [.. unknown], now);
-        foreach (var (queue, shared) in taken)
+        var found = await FindAsync(reader, [.. unknown]);
+        foreach (var (queue, failing) in taken)
         {
-            await queue.Past.Retries.UpdateAsync(queue, EntriesOf(queue), found, shared, now);
+            failing.AddRange(queue.Past.Retries.Select(EntriesOf(queue), found));
+            failing.AddRange(await AskAsync(queue));
+        }
+
+        await AddLostAsync(counter.Library, taken);
+        var since = now - RetryWave.Evidence;
+        var struggling = taken.Where(each => each.Failing.Count(job => job.LastAt >= since) >= RetryWave.FewJobs);
+        var successes = await SuccessSample.ReadAsync(
+            store, reader, struggling.OrderByDescending(each => each.Failing.Count).Select(each => each.Queue), since);
+        foreach (var (queue, failing) in taken)
+        {
+            await queue.Past.Retries.UpdateAsync(queue, failing, successes.GetValueOrDefault(queue.Name), now);
         }
 
         List<JobEntry> EntriesOf(JobQueue queue) => [.. SetsOf(queue).SelectMany(set => entries[set])];
@@ -102,19 +117,52 @@ internal sealed class RetrySample
     }
 
     /// <summary>Reads the times of all jobs, and then the errors of those that are failing.</summary>
-    private static async Task<Dictionary<JobEntry, FailingJob?>> FindAsync(
-        JobReader reader, List<JobEntry> entries, DateTimeOffset now)
+    private static async Task<Dictionary<JobEntry, FailingJob?>> FindAsync(JobReader reader, List<JobEntry> entries)
     {
         var jobs = await reader.Library.ReadAsync(entries, JobDepth.Times);
-        var failing = jobs.FindAll(job => job.RecentlyFailing(now) is not null);
-        var found = failing.ToDictionary(job => job.Entry, job => job.RecentlyFailing(now));
+        var failing = jobs.FindAll(job => job.AsRetried() is not null);
+        var found = failing.ToDictionary(job => job.Entry, job => job.AsRetried());
         var newest = failing.OrderByDescending(job => job.Failing!.LastAt).Take(ExactJobs);
         foreach (var job in await reader.ReadAllAsync(newest.Select(job => job.Entry), JobDepth.Brief))
         {
-            found[job.Entry] = job.RecentlyFailing(now);
+            found[job.Entry] = job.AsRetried();
         }
 
         return found;
+    }
+
+    /// <summary>Only Celery's workers know the retries that are running.</summary>
+    private static async Task<IEnumerable<FailingJob>> AskAsync(JobQueue queue)
+    {
+        if (AskedSetOf(queue) is not { } set)
+        {
+            return [];
+        }
+
+        var running = await queue.Library.ReadAsync(await queue.Library.AskForAsync(set), JobDepth.Times);
+        return running.Select(job => job.AsRetried()).OfType<FailingJob>();
+    }
+
+    private static JobSet? AskedSetOf(JobQueue queue) =>
+        queue.Row.Jobs!.Active > 0 ? Array.Find(queue.Layout.Sets, set => set.IsAsked) : null;
+
+    /// <summary>Adds the jobs of the previous samples that have not ended. Those that were not looked up come first next time.</summary>
+    private static async Task AddLostAsync(IJobLibrary library, List<(JobQueue Queue, List<FailingJob> Failing)> taken)
+    {
+        var lost = taken.SelectMany(
+            each => each.Queue.Past.Retries.Latest?.Jobs.ExceptBy(each.Failing.Select(job => job.Id), job => job.Id) ?? [],
+            (each, job) => (each.Queue, each.Failing, Job: job)).ToList();
+        var asked = library.HasIds ? lost.Take(MaxLost).ToList() : lost;
+        var states = await library.StatesOfAsync(asked.ConvertAll(each => (each.Queue.Layout, each.Job.Id)));
+        foreach (var (_, failing, job) in lost.Skip(asked.Count))
+        {
+            failing.Add(job);
+        }
+
+        foreach (var (each, state) in asked.Zip(states).Where(each => each.Second is not null))
+        {
+            each.Failing.Add(each.Job with { State = state! });
+        }
     }
 
     private static (long?, long?, long?, long?, long?) CountsOf(JobQueueView jobs) =>
@@ -128,16 +176,18 @@ internal sealed class RetrySample
             return false;
         }
 
-        return Latest is null || (now - _changedAt)?.Duration() < Following || _counts != CountsOf(queue.Row.Jobs!);
+        // A task with a short backoff is nearly always running, so its failures need not change any count.
+        var mayHaveChanged = AskedSetOf(queue) is not null || _counts != CountsOf(queue.Row.Jobs!);
+        return Latest is null || mayHaveChanged || (now - _changedAt)?.Duration() < Following;
     }
 
     private IEnumerable<JobEntry> Unknown(List<JobEntry> entries) =>
         entries.Where(entry => entry.Set.State != JobStates.Delayed || !_delayed.ContainsKey(entry.Identity));
 
-    private async Task UpdateAsync(
-        JobQueue queue, List<JobEntry> entries, Dictionary<JobEntry, FailingJob?> found, List<FailingJob> failing,
-        DateTimeOffset now)
+    /// <summary>Returns the failing jobs among the entries, and remembers the delayed ones.</summary>
+    private List<FailingJob> Select(List<JobEntry> entries, Dictionary<JobEntry, FailingJob?> found)
     {
+        List<FailingJob> failing = [];
         Dictionary<long, FailingJob?> delayed = [];
         foreach (var entry in entries)
         {
@@ -155,17 +205,28 @@ internal sealed class RetrySample
             }
         }
 
+        _delayed = delayed;
+        return failing;
+    }
+
+    private async Task UpdateAsync(JobQueue queue, List<FailingJob> found, Successes? successes, DateTimeOffset now)
+    {
+        // Old retries must not displace the jobs of a new outage.
+        var failing = found.DistinctBy(job => job.Id).OrderBy(job => now - job.FirstAt > RetryWave.Window).Take(MaxJobs).ToList();
         var jobs = queue.Row.Jobs!;
         var hasUnreadReady = jobs.Ready > (IsServed(jobs) ? 2 * End : 0);
-        var isSample = hasUnreadReady || jobs.Active > 2 * End || delayed.Count >= DelayedPages * DelayedPage;
+        var isSample = hasUnreadReady || jobs.Active > 2 * End || _delayed.Count >= DelayedPages * DelayedPage;
         var before = Latest?.Jobs.Select(AttemptOf).ToHashSet() ?? [];
         if (!before.SetEquals(failing.Select(AttemptOf)))
         {
             _changedAt = now;
         }
 
-        Latest = new(now, await WithErrorsAsync(queue.Library, failing), isSample);
-        _delayed = delayed;
+        Latest = new(now, await WithErrorsAsync(queue.Library, failing), isSample)
+        {
+            HasConfirmedEnds = queue.Library.HasIds,
+            Successes = successes,
+        };
         _counts = CountsOf(jobs);
     }
 

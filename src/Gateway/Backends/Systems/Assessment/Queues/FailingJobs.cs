@@ -10,10 +10,16 @@ internal sealed record FailingJobs(DateTimeOffset Since)
 {
     private const int MaxErrors = 10;
 
-    /// <summary>The jobs that began to fail within <see cref="RetryWave.Window"/>, and still wait.</summary>
+    /// <summary>An outage without new evidence for this long has ended, although its jobs can still wait.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(5);
+
+    /// <summary>The first failure of the earliest outage since the queue last had no failing jobs.</summary>
+    public DateTimeOffset From { get; init; } = Since;
+
+    /// <summary>The jobs that began to fail during those outages, and still wait.</summary>
     public long Count { get; init; }
 
-    /// <summary>Whether only a sample of the queue's jobs was read, or older ones are left out.</summary>
+    /// <summary>Whether only a sample of the queue's jobs was read.</summary>
     public bool IsAtLeast { get; init; }
 
     public DateTimeOffset LastAt { get; init; }
@@ -32,13 +38,15 @@ internal sealed record FailingJobs(DateTimeOffset Since)
     /// <summary>When the evidence last showed an outage.</summary>
     public DateTimeOffset GrewAt { get; init; }
 
-    /// <summary>When a poll last found enough of its jobs.</summary>
+    /// <summary>When a poll last found any of its jobs.</summary>
     public DateTimeOffset ConfirmedAt { get; private init; }
+
+    public bool IsOver(DateTimeOffset now) => now - GrewAt > Quiet;
 
     public FailingJobs With(List<RetriedJob> members, bool isSample, DateTimeOffset now) => this with
     {
         Count = members.Count,
-        IsAtLeast = isSample || members.Count >= RetrySample.ExactJobs || now - Since > RetryWave.Window,
+        IsAtLeast = isSample || members.Count >= RetrySample.ExactJobs,
         LastAt = members.Max(job => job.LastAt),
         State = members.CountBy(job => job.Job.State).MaxBy(each => each.Value).Key,
         Errors = GroupsOf(members),

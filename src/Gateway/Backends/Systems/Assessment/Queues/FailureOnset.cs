@@ -28,10 +28,16 @@ internal static class FailureOnset
             return new(surge ?? StartOf(memory, now)) { IsChange = surge is not null };
         }
 
+        if (wave.IsOver(now))
+        {
+            var start = new[] { surge ?? default, StartOf(memory, now), wave.GrewAt }.Max();
+            return new(start) { IsChange = true, From = wave.From };
+        }
+
         // An outage needs some time to reach its pace, and a change must outlast a brief fault too.
         var change = surge ?? NewErrorOf(jobs, now);
         var isNews = change > wave.Since + RetryEvidence.Transient && now - change >= RetryEvidence.Transient;
-        return isNews ? new(change!.Value) { IsChange = true } : wave;
+        return isNews ? new(change!.Value) { IsChange = true, From = wave.From } : wave;
     }
 
     /// <summary>
@@ -40,7 +46,7 @@ internal static class FailureOnset
     private static DateTimeOffset StartOf(RetryMemory memory, DateTimeOffset now)
     {
         var open = memory.Jobs.Values.Where(job => job.SucceededAt is null).Select(job => job.FirstAt).ToList();
-        var start = open.Where(at => now - at <= RetryEvidence.Window).Min();
+        var start = open.Where(at => now - at <= RetryWave.Evidence).Min();
         foreach (var at in open.Where(at => at < start && now - at <= RetryWave.Window).OrderDescending().ToList())
         {
             if (start - at >= Pause)

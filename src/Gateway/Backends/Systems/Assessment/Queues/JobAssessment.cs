@@ -1,4 +1,5 @@
 using Quorate.Gateway.Backends.Adapters.Observed;
+using Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
 namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 
@@ -23,10 +24,12 @@ internal enum JobWait
 /// <param name="FellAt">When the number of ready jobs last decreased or was 0, or when the queue was first seen.</param>
 internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset ReadAt, DateTimeOffset FellAt)
 {
+    /// <summary>Workers that have shown no progress for this long can hang.</summary>
+    private static readonly TimeSpan RecentProgress = TimeSpan.FromMinutes(5);
+
     public JobQueueView Jobs => Queue.Counts.Jobs!;
 
-    /// <summary>The ready and the overdue jobs; null if the ready jobs could not be counted.</summary>
-    public long? Waiting => Jobs.Ready + (Jobs.Overdue ?? 0);
+    public long? Waiting => WaitingIn(Jobs);
 
     public JobWait Wait => this switch
     {
@@ -50,17 +53,22 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
     /// <summary>How long ago the oldest overdue job was due; zero without one.</summary>
     public TimeSpan OverdueWait => ReadAt - Jobs.OldestOverdueAt ?? TimeSpan.Zero;
 
+    /// <summary>How long a worker has held a job without starting it. Only the polls date that.</summary>
+    public Estimate ReservedWait => Queue.ReservedSince is { } since
+        ? new(Math.Max((ReadAt - since).TotalSeconds, 0), IsAtLeast: since - FirstSeenAt < Arrivals.Tolerance)
+        : default;
+
     /// <summary>When the oldest overdue job was due, if this gateway was watching the queue then.</summary>
     public DateTimeOffset? OverdueSince => Jobs.OldestOverdueAt > FirstSeenAt ? Jobs.OldestOverdueAt : null;
 
     /// <summary>
-    /// When the longest wait of a ready or overdue job began, if this gateway was watching the queue then.
+    /// When the longest wait of a job began, if this gateway was watching the queue then.
     /// </summary>
     public DateTimeOffset? WaitingSince
     {
         get
         {
-            var since = ReadAt.AddSeconds(-Math.Max(ReadyWait.Value, OverdueWait.TotalSeconds));
+            var since = ReadAt.AddSeconds(-new[] { ReadyWait.Value, ReservedWait.Value, OverdueWait.TotalSeconds }.Max());
             return since > FirstSeenAt ? since : null;
         }
     }
@@ -78,14 +86,32 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
     /// <summary>Whether the waiting jobs may be gone within an hour.</summary>
     public bool MayDrain { get; init; }
 
-    /// <summary>Null unless jobs with retries left keep failing.</summary>
-    public FailingJobs? Failing { get; init; }
+    /// <summary>When the workers were last seen to work off a more urgent queue.</summary>
+    public DateTimeOffset? OutrankedAt { get; init; }
 
-    /// <summary>Whether the lack of <see cref="Failing"/> proves nothing yet.</summary>
-    public bool AreRetriesUnknown { get; init; }
+    /// <summary>The one of <see cref="JobObstacles"/> in which the workers visibly make progress; otherwise null.</summary>
+    public string? BusyWith => this switch
+    {
+        { Wait: not JobWait.ForWorkers } => null,
+        { HasProgressed: true } => JobObstacles.LongJobs,
+        _ when ReadAt - OutrankedAt < RecentProgress => JobObstacles.UrgentQueue,
+        _ => null,
+    };
+
+    public bool IsBeingWorkedOff =>
+        Wait == JobWait.ForWorkers && (Trend?.GrowthPerSecond < 0 || (HasProgressed && Trend?.GrowthPerSecond is not > 0));
+
+    public RetryMemory Retries { get; init; } = RetryMemory.Empty;
+
+    /// <summary>Null unless jobs with retries left keep failing.</summary>
+    public FailingJobs? Failing => Retries.Failing;
+
+    /// <summary>Null unless the queue has expected errors.</summary>
+    public ExpectedFailures? Expected { get; init; }
 
     /// <summary>False if no rule can find anything. Most queues are like that, and the rules run every second.</summary>
-    public bool IsNotable => Waiting > 0 || Jobs.Failed > 0 || Failing is not null || Trend?.GrowthPerSecond is not <= 0;
+    public bool IsNotable => Waiting > 0 || Jobs.Failed > 0 || Failing is not null || Expected?.Surge is not null
+        || Trend?.GrowthPerSecond is not <= 0;
 
     /// <summary>Null while a worker serves the queue.</summary>
     public ObjectActivity? Activity => IsServed(Jobs) ? null : new(FirstSeenAt, Jobs.Ready ?? 0)
@@ -106,10 +132,16 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
     /// </summary>
     private DateTimeOffset? EmptyAt { get; init; }
 
+    private bool HasProgressed => Jobs.Active > 0 && ReadAt - Queue.ProgressedAt < RecentProgress;
+
     private DateTimeOffset FirstSeenAt { get; init; } = ReadAt;
 
     /// <summary>When a poll last showed that the queue was filled, read, paused or resumed; null if none has.</summary>
     private DateTimeOffset? UsedAt { get; init; }
+
+    /// <summary>The ready, overdue and reserved jobs. Celery's overdue tasks are among its reserved ones.</summary>
+    /// <returns>Null if the ready jobs could not be counted.</returns>
+    public static long? WaitingIn(JobQueueView jobs) => jobs.Ready + Math.Max(jobs.Overdue ?? 0, jobs.Reserved ?? 0);
 
     /// <param name="last">Null at the first poll.</param>
     public static JobAssessment After(JobAssessment? last, QueueObservation queue, DateTimeOffset at)

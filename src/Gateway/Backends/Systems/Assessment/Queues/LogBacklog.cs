@@ -58,7 +58,7 @@ internal static class LogBacklog
     private static (int Rank, double Size) Urgency(ReaderAssessment group) => group switch
     {
         { Trend.GrowthPerSecond: > 0 } => (4, group.Trend.GrowthPerSecond.Value),
-        { State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow } => (3, group.Behind),
+        { State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow or SystemStates.Behind } => (3, group.Behind),
         { State: SystemStates.CatchingUp, Trend: null or { GrowthPerSecond: null } } => (3, group.Behind),
         { Trend.GrowthPerSecond: < 0 } => (2, group.Trend.EmptyInSeconds ?? double.MaxValue),
         { Trend: null or { GrowthPerSecond: null } } => (1, group.Behind),

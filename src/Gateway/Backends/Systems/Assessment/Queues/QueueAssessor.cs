@@ -1,3 +1,4 @@
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Adapters.Observed;
 using Quorate.Server.Platform.Metrics;
 
@@ -12,8 +13,6 @@ internal sealed record QueueMemory
 
     /// <summary>Null unless it is a job queue that has been read.</summary>
     public JobAssessment? Jobs { get; init; }
-
-    public RetryMemory Retries { get; init; } = RetryMemory.Empty;
 
     /// <summary>When a poll last listed the queue.</summary>
     public DateTimeOffset ListedAt { get; init; }
@@ -31,12 +30,11 @@ internal sealed record QueueAssessment(QueueObservation Queue, RowTrend? Trend, 
 internal static class QueueAssessor
 {
     public static (QueueMemory Memory, QueueAssessment Assessment) Assess(
-        QueueMemory memory, QueueObservation queue, DateTimeOffset now)
+        QueueMemory memory, QueueObservation queue, DateTimeOffset now, ObjectSettings settings)
     {
         var readAt = queue.Counts.ReadAt ?? queue.AppendedAt ?? now;
         var track = memory.Track.With(readAt, ReadingOf(queue));
         var jobs = memory.Jobs;
-        var retries = memory.Retries;
 
         // Only polls advance the time of a job queue, so an outage neither raises nor resolves an alert.
         if (queue.Counts.Jobs is null)
@@ -45,17 +43,20 @@ internal static class QueueAssessor
         }
         else if (jobs is null || (readAt != jobs.ReadAt && !queue.IsUnread))
         {
-            retries = RetryAssessor.Assess(retries, queue);
+            var expected = ExpectedFailures.After(jobs?.Expected, settings.ExpectedErrorsOf(queue.Name), queue, readAt);
+
+            // The jobs that are expected now would look as if they had recovered.
+            var retries = jobs is not null && jobs.Expected?.Since == expected?.Since ? jobs.Retries : RetryMemory.Empty;
             jobs = JobAssessment.After(jobs, queue, readAt) with
             {
                 Trend = track.Trend,
                 MayDrain = track.MayDrain || track.IsAboutToEnd,
-                Failing = retries.Failing,
-                AreRetriesUnknown = retries.IsUnknown,
+                Retries = RetryAssessor.Assess(retries, expected?.WithoutExpectedRetries(queue) ?? queue),
+                Expected = expected,
             };
         }
 
-        var next = new QueueMemory { Track = track, Jobs = jobs, Retries = retries, ListedAt = now };
+        var next = new QueueMemory { Track = track, Jobs = jobs, ListedAt = now };
         return (next, new(queue, track.Trend, jobs));
     }
 
@@ -63,7 +64,7 @@ internal static class QueueAssessor
     private static TrendReading? ReadingOf(QueueObservation queue)
     {
         var counts = queue.Counts;
-        var backlog = counts.IsLog ? counts.Backlog : counts.Depth + (counts.Jobs?.Overdue ?? 0);
+        var backlog = counts.Jobs is { } jobs ? JobAssessment.WaitingIn(jobs) : counts.Waiting;
         if (queue.IsUnread || backlog is null)
         {
             return null;

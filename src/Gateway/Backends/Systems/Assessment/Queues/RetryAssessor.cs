@@ -8,17 +8,13 @@ namespace Quorate.Gateway.Backends.Systems.Assessment.Queues;
 /// </summary>
 internal static class RetryAssessor
 {
-    /// <summary>Fewer jobs say nothing about their queue, even if they are all that it has.</summary>
-    private const int FewJobs = 3;
+    private const int FewJobs = RetryWave.FewJobs;
 
     /// <summary>Without a majority of failed attempts, fewer jobs can be the usual bad input of a busy queue.</summary>
     private const int SeveralJobs = 10;
 
     /// <summary>Chance can put this many failed retries before the successful ones.</summary>
     private const int Margin = 5;
-
-    /// <summary>The jobs of an outage that have not failed for this long wait for a later retry.</summary>
-    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
 
     /// <summary>A poll can miss the jobs that are moving between two sets.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(40);
@@ -35,7 +31,7 @@ internal static class RetryAssessor
         // Most attempts succeed, so only jobs that never do count.
         { Share: FailedShare.Minority } => jobs.Stubborn >= SeveralJobs + (2 * jobs.Recovered),
 
-        // Only retries show what happens. If none is due in time, nothing shows that they will succeed.
+        // Only retries show what happens. If none has ended in time, nothing shows that they will succeed.
         _ => jobs.FailedRetries >= Margin + (2 * jobs.Recovered)
             || (jobs.Unretried >= FewJobs && jobs.Open >= SeveralJobs + (3 * jobs.Recovered)),
     };
@@ -53,9 +49,15 @@ internal static class RetryAssessor
         var failing = FailingOf(next, RetryEvidence.Of(next, queue, now), now);
 
         // The evidence needs polls over a whole window.
-        var isEarly = now - next.FirstAt < RetryEvidence.Window + Linger;
+        var isEarly = now - next.FirstAt < RetryWave.Evidence + Linger;
         var isUnknown = memory.IsUnknown && isEarly && failing is null && read.Jobs.Count > 0;
-        return next with { Failing = failing, IsUnknown = isUnknown };
+        var inherited = next.Jobs.Values.Where(job => job.MayWait && (job.IsUndated || job.FirstAt < next.FirstAt));
+        return next with
+        {
+            Failing = failing,
+            IsUnknown = isUnknown,
+            InheritedAt = inherited.Max(job => (DateTimeOffset?)(job.Job.FirstAt ?? job.Job.LastAt ?? next.FirstAt)),
+        };
     }
 
     private static FailingJobs? FailingOf(RetryMemory memory, RetryEvidence evidence, DateTimeOffset now)
@@ -71,10 +73,8 @@ internal static class RetryAssessor
         }
 
         // The jobs that began to fail after the outage are the queue's usual retries.
-        var members = memory.Jobs.Values.Where(job => job.SeenAt == now && job.FirstAt >= wave.Since)
-            .Where(job => now - job.FirstAt <= RetryWave.Window).ToList();
-        var remaining = members.Count(job => job.FirstAt <= wave.GrewAt && now - job.LastAt < Recent);
-        if (remaining >= FewJobs || (wave.GrewAt == now && members.Count > 0))
+        var members = memory.Jobs.Values.Where(job => job.MayWait && job.FirstAt >= wave.From && job.FirstAt <= wave.GrewAt).ToList();
+        if (members.Count > 0)
         {
             return wave.With(members, memory.Last!.IsSample, now);
         }

@@ -23,6 +23,9 @@ internal sealed record RetriedJob(FailingJob Job, DateTimeOffset FirstAt, DateTi
     /// <summary>When a poll showed that it no longer waits. A job that is found again has not ended after all.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
+    /// <summary>Whether it waits for a retry or runs one, as far as the library shows.</summary>
+    public bool MayWait { get; init; } = true;
+
     /// <summary>
     /// A job near its last attempt can also have been given up and removed, as with <c>removeOnFail</c>.
     /// </summary>
@@ -33,9 +36,9 @@ internal sealed record RetriedJob(FailingJob Job, DateTimeOffset FirstAt, DateTi
 /// The attempts of a queue until one poll. The counts are totals, so only their differences have a meaning.
 /// </summary>
 /// <param name="Failed">The failed attempts that the polls have seen.</param>
-/// <param name="Taken">The sum of all decreases of the ready jobs. At least that many attempts were made.</param>
-/// <param name="Succeeded">Null unless the library's counters give the successes, or an upper bound of them.</param>
-internal sealed record AttemptTotals(DateTimeOffset At, long Failed, long Taken, long? Succeeded, long? Ready);
+/// <param name="Rescued">Those of them that the library has counted as successes.</param>
+/// <param name="MaxSucceeded">An upper bound of the successes; null if the library has no counter.</param>
+internal sealed record AttemptTotals(DateTimeOffset At, long Failed, long Rescued, long? MaxSucceeded);
 
 /// <summary>What the polls have shown of the retries of one job queue. The value is immutable.</summary>
 internal sealed record RetryMemory
@@ -47,12 +50,15 @@ internal sealed record RetryMemory
     /// </summary>
     private const int UsualLimit = 3;
 
+    /// <summary>A job that can be running or ready without a trace keeps its alert open for this long.</summary>
+    private static readonly TimeSpan MaxUnseen = TimeSpan.FromMinutes(5);
+
     public static readonly RetryMemory Empty = new();
 
     /// <summary>By id. A job is forgotten 15 minutes after it was last seen.</summary>
     public IReadOnlyDictionary<string, RetriedJob> Jobs { get; private init; } = new Dictionary<string, RetriedJob>();
 
-    /// <summary>Oldest first, for the polls of <see cref="RetryEvidence.Window"/>.</summary>
+    /// <summary>Oldest first, for the polls of <see cref="RetryWave.Evidence"/>.</summary>
     public IReadOnlyList<AttemptTotals> Totals { get; private init; } = [];
 
     /// <summary>Null before the first observation.</summary>
@@ -66,31 +72,41 @@ internal sealed record RetryMemory
     /// <summary>Whether an outage can have begun before the first observation, and not have shown since.</summary>
     public bool IsUnknown { get; init; } = true;
 
+    /// <summary>The latest failure of the jobs that were failing before the first observation, and still wait.</summary>
+    public DateTimeOffset? InheritedAt { get; init; }
+
     /// <summary>Follows each job to a new observation.</summary>
     public RetryMemory After(QueueObservation queue, RetryObservation read)
     {
         var now = read.At;
         var jobs = new Dictionary<string, RetriedJob>(Jobs.Count);
-        var failed = 0L;
+        var totals = Totals is [.., var newest] ? newest : new(now, 0, 0, null);
         foreach (var job in read.Jobs.DistinctBy(job => job.Id).Take(MaxJobs))
         {
             var known = Jobs.GetValueOrDefault(job.Id);
             var followed = known is null ? Begin(job, now) : Follow(known, job, now);
             var isNew = known is null && followed.FirstAt >= Last?.At;
-            failed += followed.FailedRetries - (known?.FailedRetries ?? 0) + (isNew ? 1 : 0);
+            var failed = followed.FailedRetries - (known?.FailedRetries ?? 0) + (isNew ? 1 : 0);
             jobs[job.Id] = followed;
+            if (failed > 0 && now - followed.FirstAt <= RetryWave.Window)
+            {
+                var rescued = (long)Math.Clamp(job.Rescues - (known?.Job.Rescues ?? 0), 0, failed);
+                totals = totals with { Failed = totals.Failed + failed, Rescued = totals.Rescued + rescued };
+            }
         }
 
         var absent = Jobs.Values.Where(job => !jobs.ContainsKey(job.Job.Id) && now - job.SeenAt <= RetryWave.Window);
         foreach (var job in absent.Take(MaxJobs - jobs.Count).ToList())
         {
-            jobs[job.Job.Id] = HasEnded(job, queue, read) ? job with { EndedAt = now } : job;
+            jobs[job.Job.Id] = Absent(job, queue, read);
         }
+
+        totals = totals with { At = now, MaxSucceeded = MaxSucceededIn(queue) - totals.Rescued };
 
         return this with
         {
             Jobs = jobs,
-            Totals = [.. Totals.Where(each => now - each.At <= RetryEvidence.Window), TotalsOf(queue, failed, now)],
+            Totals = [.. Totals.Where(each => now - each.At <= RetryWave.Evidence), totals],
             Last = read,
             FirstAt = Last is null ? now : FirstAt,
         };
@@ -100,7 +116,7 @@ internal sealed record RetryMemory
     {
         var failed = (int?)(job.Attempts - known.Job.Attempts) ?? (job.LastAt > known.LastAt ? 1 : 0);
         var lastAt = job.LastAt ?? (failed > 0 ? now : known.LastAt);
-        return new(job, job.FirstAt ?? known.FirstAt, lastAt, now)
+        return new(job with { Attempts = job.Attempts ?? known.Job.Attempts }, job.FirstAt ?? known.FirstAt, lastAt, now)
         {
             FailedRetries = known.FailedRetries + Math.Max(failed, 0),
             FirstError = known.FirstError ?? PatternOf(job),
@@ -111,21 +127,25 @@ internal sealed record RetryMemory
     private static string? PatternOf(FailingJob job) =>
         job.Error is null ? null : Job.HeadlineOf(ErrorPattern.Of(job.Error));
 
-    private static bool HasEnded(RetriedJob job, QueueObservation queue, RetryObservation read)
+    /// <summary>A job ends only if its library confirms that, or if every place where it could wait was read.</summary>
+    private static RetriedJob Absent(RetriedJob job, QueueObservation queue, RetryObservation read)
     {
         // Without a record of failed jobs, a last attempt leaves the same trace whether it succeeds or fails.
-        var mayHaveDied = queue.Counts.Jobs!.Failed is null && job.Job.Attempts >= UsualLimit;
+        var counts = queue.Counts.Jobs!;
+        var mayHaveDied = counts.Failed is null && job.Job.Attempts >= UsualLimit;
 
         // A retry goes to the end of the ready jobs, and a sample reads only some of those.
-        var mayBeReady = read.IsSample && job.SeenAt > queue.Counts.OldestAt;
-
-        // An observation leaves out the jobs that began to fail long ago.
-        var isTooOld = read.At - job.FirstAt > RetryWave.Window;
-        return job.EndedAt is null && !mayHaveDied && !mayBeReady && !isTooOld;
+        var mayBeReady = !read.HasConfirmedEnds && read.IsSample && job.SeenAt > queue.Counts.OldestAt;
+        var hasEnded = job.EndedAt is not null || (!mayHaveDied && !mayBeReady);
+        return job with
+        {
+            EndedAt = hasEnded ? job.EndedAt ?? read.At : null,
+            MayWait = (!hasEnded || counts.Active is null) && read.At - job.SeenAt < MaxUnseen,
+        };
     }
 
-    /// <summary>Bull and BullMQ count the added jobs. Those that are in no other state have succeeded.</summary>
-    private static long? SucceededIn(QueueObservation queue)
+    /// <summary>Bull and BullMQ count additions, also of duplicates. Only jobs in no other state can have succeeded.</summary>
+    private static long? MaxSucceededIn(QueueObservation queue)
     {
         var jobs = queue.Counts.Jobs!;
         var others = jobs.Ready + jobs.Delayed + jobs.Active + jobs.Failed + (jobs.Blocked ?? 0);
@@ -144,13 +164,5 @@ internal sealed record RetryMemory
             FirstError = PatternOf(job),
             IsUndated = Last is null && (job.FirstAt ?? job.LastAt) is null,
         };
-    }
-
-    private AttemptTotals TotalsOf(QueueObservation queue, long failed, DateTimeOffset now)
-    {
-        var last = Totals is [.., var newest] ? newest : new(now, 0, 0, null, null);
-        var ready = queue.Counts.Jobs!.Ready;
-        var taken = Math.Max(last.Ready - ready ?? 0, 0);
-        return new(now, last.Failed + failed, last.Taken + taken, SucceededIn(queue), ready);
     }
 }

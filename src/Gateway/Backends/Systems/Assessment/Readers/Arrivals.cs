@@ -11,6 +11,9 @@ internal sealed record Arrivals
 {
     private const int MaxSamples = 64;
 
+    /// <summary>Polls, commits and the clocks of producers explain a difference of this size.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(30);
+
     public static readonly Arrivals None = new();
 
     /// <summary>When the next record was appended. It has a meaning only while the reader is behind.</summary>
@@ -25,7 +28,7 @@ internal sealed record Arrivals
     public bool IsBound { get; private init; }
 
     /// <summary>The time of a record that predates the polls, from the last timestamp that was read.</summary>
-    public DateTimeOffset? Stamp { get; private init; }
+    private DateTimeOffset? Stamp { get; init; }
 
     /// <summary>From the last end that the reader has reached on.</summary>
     private (DateTimeOffset At, long End)[] Ends { get; init; } = [];
@@ -58,7 +61,7 @@ internal sealed record Arrivals
         {
             // A poll is dated by its start, so a record can arrive while a slow one is running.
             var stamp = part.NextAt ?? Stamp;
-            return ByStamp(IsBackdated || stamp > Ends[0].At + Pace.MinPatience ? null : stamp);
+            return ByStamp(IsBackdated || stamp > Ends[0].At + Tolerance ? null : stamp);
         }
 
         var share = (double)(part.Position + 1 - before.End) / (after.End - before.End);
@@ -67,7 +70,7 @@ internal sealed record Arrivals
         {
             Ends = Ends,
             At = isPlausible ? part.NextAt!.Value : before.At + ((after.At - before.At) * share),
-            IsBackdated = part.NextAt is null ? IsBackdated : part.NextAt < before.At - Pace.MinPatience,
+            IsBackdated = part.NextAt is null ? IsBackdated : part.NextAt < before.At - Tolerance,
         };
     }
 

@@ -23,9 +23,8 @@ internal sealed record ReaderActivity(DateTimeOffset FirstSeenAt, DateTimeOffset
         return next with { UnreadSince = unread.Append(next.UnreadSince).Min() };
     }
 
-    /// <param name="pause">Its longest known time between two runs.</param>
     /// <returns>Null while the reader has a consumer, and for a replica.</returns>
-    public ObjectActivity? Describe(ReaderObservation reader, TimeSpan pause)
+    public ObjectActivity? Describe(ReaderObservation reader)
     {
         if (!reader.LacksConsumers || !reader.IsGroup)
         {
@@ -38,7 +37,6 @@ internal sealed record ReaderActivity(DateTimeOffset FirstSeenAt, DateTimeOffset
             RecordedAt = reader.LastContactAt ?? beforePolls,
             ObservedAt = UsedAt,
             WaitingSince = UnreadSince,
-            IsScheduled = pause > ScheduleStore.Short,
         };
     }
 

@@ -16,30 +16,16 @@ internal sealed record ReaderAssessment(ReaderObservation Reader, ReaderEvidence
     /// <summary>How long the oldest unread record has waited, in seconds.</summary>
     public Estimate Age { get; init; }
 
-    /// <summary>When the oldest unread record arrived; null unless that is measured.</summary>
-    public DateTimeOffset? UnreadSince { get; init; }
+    /// <summary>The partition of that record; null without a backlog.</summary>
+    public PartitionProgress? Oldest { get; init; }
 
-    /// <summary>Whether that record predates this gateway's polls, so that a backfill can look like lag.</summary>
-    public bool IsAgeUnverified { get; init; }
+    /// <summary>The partition whose wait has counted longest; null without a backlog.</summary>
+    public PartitionProgress? Stillest { get; init; }
 
-    /// <summary>
-    /// When this gateway first read the partition of that record. An edit of the system does not change it.
-    /// </summary>
-    public DateTimeOffset FirstSeenAt { get; init; }
+    /// <inheritdoc cref="ReaderMemory.MovedAt"/>
+    public DateTimeOffset? MovedAt { get; init; }
 
-    /// <summary>Whether this gateway has seen that partition advance repeatedly.</summary>
-    public bool HasPace { get; init; }
-
-    /// <summary>How long the reader has been behind without progress in any one partition.</summary>
-    public TimeSpan StillFor { get; init; }
-
-    /// <summary>Whether this gateway has seen neither progress nor a pause that is too long for the reader.</summary>
-    public bool IsUndecided { get; init; }
-
-    /// <summary>When a stuck reader stopped; null unless this gateway saw it working.</summary>
-    public DateTimeOffset? StoppedAt { get; init; }
-
-    /// <summary>What the other gateways must know; null unless a partition is overdue.</summary>
+    /// <summary>What the other gateways must know; null unless a partition has stood still for long.</summary>
     public ReaderStall? Stall { get; init; }
 
     /// <summary>Null while a group has a consumer, and for a replica.</summary>
@@ -57,5 +43,9 @@ internal sealed record ReaderAssessment(ReaderObservation Reader, ReaderEvidence
 
     public bool IsStuck => State is SystemStates.Stopped or SystemStates.Stalled;
 
-    public bool IsBehind => State is SystemStates.Slow or SystemStates.CatchingUp;
+    public bool IsBehind => State is SystemStates.Slow or SystemStates.CatchingUp or SystemStates.Behind
+        || (State == SystemStates.Ok && Evidence.HasLag);
+
+    /// <summary>When the oldest unread record arrived; null unless that is measured.</summary>
+    public DateTimeOffset? UnreadSince => Age.IsAtLeast ? null : Oldest?.Arrivals.At;
 }

@@ -14,19 +14,8 @@ internal sealed record ReaderMemory
 
     public TrendTrack Track { get; init; } = TrendTrack.Empty;
 
-    /// <summary>Each source of a group has the same.</summary>
-    public GroupMemory Group { get; init; } = GroupMemory.Empty;
-
-    /// <summary>
-    /// When it last made progress in any partition; null if it has not since it was assessed as stopped.
-    /// </summary>
-    public DateTimeOffset? MovedAt { get; init; }
-
-    /// <summary>
-    /// Whether the position advances only with a periodic commit or acknowledgement. That is not so for a replica, nor
-    /// for a group whose members have all left. A consumer of a stream has no session, so an idle one has not left.
-    /// </summary>
-    public bool IsCommitting { get; private init; }
+    /// <inheritdoc cref="ReaderTrend.OfGroup"/>
+    public TrendTrack GroupTrack { get; init; } = TrendTrack.Empty;
 
     /// <summary>Null before the first observation that could be read.</summary>
     public ReaderActivity? Activity { get; private init; }
@@ -37,42 +26,52 @@ internal sealed record ReaderMemory
     /// <summary>When a poll last listed the reader.</summary>
     public DateTimeOffset ListedAt { get; init; }
 
-    public Schedule Longest => Parts.Select(part => part.Longest).DefaultIfEmpty().MaxBy(each => each.Length);
+    /// <summary>When a partition last got another member.</summary>
+    public DateTimeOffset? RebalancedAt { get; private init; }
 
-    private bool HadMembers { get; init; }
+    /// <summary>Whether a poll has found a member or a consumer.</summary>
+    public bool HadMembers { get; private init; }
 
-    private Schedule? Adopted { get; init; }
+    /// <summary>When a poll last saw it advance in any partition.</summary>
+    public DateTimeOffset? MovedAt => Parts.Max(part => part.MovedAt);
 
     /// <summary>Follows each partition to its new position.</summary>
     public ReaderMemory After(ReaderObservation reader, ReaderContext context)
     {
         var earlier = Parts.DistinctBy(part => part.Last.Partition).ToDictionary(part => part.Last.Partition);
-        var adopted = context.Schedule == Adopted ? null : context.Schedule;
         var parts = new List<PartitionProgress>(reader.Parts.Count);
         var hasChanged = false;
+        var hasNewMember = false;
         foreach (var observed in reader.Parts)
         {
             var part = earlier.GetValueOrDefault(observed.Partition) ?? new(observed, context.Now);
-            if (adopted is { } schedule)
-            {
-                part = part.With(schedule);
-            }
-
             hasChanged |= observed.Cursor != part.Last.Cursor;
-            parts.Add(part.After(reader, CappedCounts.WithBestBound(observed, part.Last), context.Now, context.IsReset));
+            hasNewMember |= observed.Consumer != part.Last.Consumer;
+            parts.Add(part.After(reader, WithBestBound(observed, part.Last), context, Track.IsInterrupted));
         }
 
-        var members = reader.ConsumerCount ?? reader.Members;
-        var hadMembers = HadMembers || members > 0;
         return this with
         {
             Parts = parts,
-            MovedAt = parts.Exists(part => part.MovedAt == context.Now) ? context.Now : MovedAt ?? adopted?.At,
-            HadMembers = hadMembers,
-            IsCommitting = reader.IsGroup && !(hadMembers && members == 0),
+            RebalancedAt = hasNewMember ? context.Now : RebalancedAt,
+            HadMembers = HadMembers || (reader.ConsumerCount ?? reader.Members) > 0,
             Activity = (Activity ?? new(context.Now, null, null)).After(reader, hasChanged, context.Now),
-            Adopted = context.Schedule,
         };
+    }
+
+    /// <summary>
+    /// Redis does not report the lag of a group with a deleted entry ahead, and a poll counts only some. A group that has
+    /// not moved still lacks what it lacked before, plus the new entries, less at most the deleted ones.
+    /// </summary>
+    private static PartitionObservation WithBestBound(PartitionObservation now, PartitionObservation before)
+    {
+        if (!now.IsCountCapped || now.Cursor is null || now.Cursor != before.Cursor || now.End < before.End)
+        {
+            return now;
+        }
+
+        var bound = before.Behind + now.Retained - before.Retained;
+        return bound > now.Behind ? now with { Position = now.End - bound } : now;
     }
 }
 
@@ -82,8 +81,8 @@ internal sealed record ReaderContext(DateTimeOffset Now)
     /// <summary>The topic or stream; null for a replica, and if the poll lacks it.</summary>
     public QueueObservation? Source { get; init; }
 
-    /// <summary>The interval that any gateway has stored for the reader.</summary>
-    public Schedule? Schedule { get; init; }
+    /// <inheritdoc cref="ObjectSettings.PatienceOf"/>
+    public TimeSpan Patience { get; init; } = ObjectSettings.DefaultPatience;
 
     /// <summary>The stall that any gateway has stored. A new observation confirms, replaces or ends it.</summary>
     public ReaderStall? Stall { get; init; }

@@ -3,7 +3,7 @@ using Quorate.Gateway.Backends.Adapters.Observed;
 
 namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 
-/// <summary>A reader that a gateway has seen stand still for too long. It stays stuck until it moves.</summary>
+/// <summary>A partition that a gateway has seen stand still for long. Other gateways continue to count from there.</summary>
 /// <param name="Cursor">Where it stands in that partition.</param>
 /// <param name="Since">When it was first seen there, in Unix milliseconds.</param>
 internal sealed record ReaderStall(int Partition, string Cursor, long Since)
@@ -15,8 +15,11 @@ internal sealed record ReaderStall(int Partition, string Cursor, long Since)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Skipped { get; init; }
 
+    [JsonIgnore]
+    public DateTimeOffset At => DateTimeOffset.FromUnixTimeMilliseconds(Since);
+
     public static ReaderStall Of(PartitionProgress part) =>
-        new(part.Last.Partition, CursorOf(part.Last), part.StillSince.ToUnixTimeMilliseconds())
+        new(part.Last.Partition, CursorOf(part.Last), part.CountsFrom.ToUnixTimeMilliseconds())
         {
             Skipped = part.WasSkipped,
         };

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Adapters.Observed;
 using Quorate.Server.Platform.Metrics;
 
@@ -6,15 +7,36 @@ namespace Quorate.Gateway.Backends.Systems.Assessment.Readers;
 /// <summary>Adds an observation of a reader to the track of its lag.</summary>
 internal static class ReaderTrend
 {
+    /// <summary>A pause of up to a quarter more than the last ones is still usual.</summary>
+    private const double Margin = 1.25;
+
     /// <summary>
-    /// A reader's patience is twice its usual interval. A pause of up to a quarter more is still usual.
+    /// The whole backlog of a group; empty unless a member reads several topics. The backlog of one topic grows while such
+    /// a member reads another, so only their sum shows whether the group catches up.
     /// </summary>
-    private const double UsualShare = 1.25 / 2;
+    public static TrendTrack OfGroup(List<(ReaderMemory Memory, ReaderObservation Reader, ReaderContext Context)> sources)
+    {
+        var members = sources.SelectMany(each => each.Reader.Parts.Select(part => part.Consumer).OfType<string>().Distinct());
+        if (sources.Count < 2 || members.CountBy(member => member).All(each => each.Value < 2))
+        {
+            return TrendTrack.Empty;
+        }
+
+        // Kafka Streams reads each record of its input a second time, from a repartition topic.
+        var topics = sources.ConvertAll(each => each.Reader);
+        var inputWeight = topics.Exists(IsRepartition) ? 2 : 1;
+        var backlog = topics.Sum(topic => IsRepartition(topic) ? topic.Behind : inputWeight * topic.Behind);
+        var pause = sources.Max(each => UsualPauseOf(each.Memory, each.Context));
+
+        // A source that is new to the group has no track of it yet.
+        var track = sources.Select(each => each.Memory.GroupTrack).MaxBy(each => each.Points.Length)!;
+        return track.With(sources.Max(each => ReadAt(each.Reader, each.Context)), new TrendReading(backlog) { UsualPause = pause });
+    }
 
     /// <param name="state">The state that the reader has without a trend.</param>
     /// <param name="oldest">The partition with the oldest record; null without a backlog.</param>
     public static TrendTrack After(
-        ReaderMemory memory, ReaderObservation reader, string state, PartitionWait? oldest, ReaderContext context)
+        ReaderMemory memory, ReaderObservation reader, string state, PartitionProgress? oldest, ReaderContext context)
     {
         var at = ReadAt(reader, context);
         if (state == SystemStates.Unknown || reader.IsCountCapped)
@@ -26,7 +48,7 @@ internal static class ReaderTrend
         var appended = reader.IsGroup ? source?.Appended : reader.Parts.Sum(part => part.End);
         var consumed = ConsumedBy(reader);
         var isStuck = state is SystemStates.Stopped or SystemStates.Stalled;
-        var isDeserted = reader.IsGroup && !memory.IsCommitting && oldest is not null;
+        var isDeserted = reader.IsGroup && memory.HadMembers && (reader.ConsumerCount ?? reader.Members) == 0 && oldest is not null;
 
         // Before Redis 7, a group's position is no counter.
         var isUncounted = source is { Counts.Type: "stream", Appended: null };
@@ -38,20 +60,33 @@ internal static class ReaderTrend
             Basis = isStill ? ~(consumed ?? 0) : reader.Parts.Count,
             Generation = source?.Generation ?? 0,
             Parts = reader is { Parts.Count: > 1, Behind: > 0 } ? BacklogsOf(reader) : null,
-            UsualPause = isStuck || oldest is null ? 0 : UsualPauseOf(oldest),
+            UsualPause = isStuck || oldest is null ? 0 : UsualPauseOf(memory, context),
             IsStuck = isStuck || isDeserted,
         });
     }
 
     /// <summary>A slow poll reads the ends of a topic long after it began.</summary>
-    public static DateTimeOffset ReadAt(ReaderObservation reader, ReaderContext context)
+    private static DateTimeOffset ReadAt(ReaderObservation reader, ReaderContext context)
     {
         var readAt = reader.ReadAt ?? context.Source?.Counts.ReadAt ?? context.Now;
         return readAt == context.Now && context.Source?.AppendedAt > readAt ? context.Source.AppendedAt.Value : readAt;
     }
 
-    private static double UsualPauseOf(PartitionWait wait) =>
-        Math.Max(wait.Patience.TotalSeconds * UsualShare, wait.BatchTime.TotalSeconds);
+    /// <summary>Until a reader has advanced, or if its patience was raised, any part of the patience can be its pause.</summary>
+    private static double UsualPauseOf(ReaderMemory memory, ReaderContext context)
+    {
+        if (context.Patience > ObjectSettings.DefaultPatience)
+        {
+            return context.Patience.TotalSeconds;
+        }
+
+        var pause = memory.MovedAt is null ? context.Patience / 2 : memory.Parts.Max(part => part.Pauses.Longest);
+        return Math.Min(Margin * pause.TotalSeconds, context.Patience.TotalSeconds);
+    }
+
+    private static bool IsRepartition(ReaderObservation topic) =>
+        topic.Reads.StartsWith($"{topic.Name}-", StringComparison.Ordinal)
+        && topic.Reads.EndsWith("-repartition", StringComparison.Ordinal);
 
     /// <summary>
     /// The partitions of one consumer take turns, so only their sum has a pace. Its first partition holds it.
