@@ -107,6 +107,13 @@ class Sidekiq(Application):
         return ["sidekiq", "-r", APPS / "sidekiq_app.rb", "-q", self.default_queue]
 
 
+class SidekiqWithImport(Sidekiq):
+    """The workers take other jobs only while the queue `import` is empty."""
+
+    def worker_command(self):
+        return ["sidekiq", "-r", APPS / "sidekiq_app.rb", "-c", "10", "-q", "import", "-q", self.default_queue]
+
+
 class Celery(Application):
     program = [PYTHON, APPS / "celery_app.py"]
     row_format = "celery:{}"
@@ -131,6 +138,14 @@ class Librdkafka(Application):
     program = [PYTHON, APPS / "librdkafka_app.py"]
     row_format = "mailer"
     server_type = Kafka
+
+    def hang_in_transaction(self):
+        """Starts another producer, which writes to every partition and never ends its transaction."""
+        self.run.spawn("transaction", [*self.program, "hang"], self._settings)
+
+    def commits(self, partition):
+        """The times at which a sink has committed that partition."""
+        return self.log(f"commits-{partition}").successes
 
 
 class JavaConsumer(Librdkafka):

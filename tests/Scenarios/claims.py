@@ -28,14 +28,30 @@ def healthy(app, pause=30, finish=30, lost=0, retries=False):
     return {"outages": []}
 
 
-def stopped(app, rules, within):
-    """No job succeeded for a long time, although jobs were due."""
+def stopped(app, rules, within, times=1, since=0):
+    """That many times, no job succeeded for a long time, although jobs were due. No outage begins before `since`."""
     log = app.log()
-    start, end = max(log.gaps(), key=lambda gap: gap[1] - gap[0])
-    waiting = log.unfinished(start)
-    require(waiting, "no job waited")
-    until = None if end == log.end else end
-    return outage(app.row(app.default_queue), max(start, min(waiting)), until, rules, within)
+    longest = sorted(log.gaps(), key=lambda gap: gap[1] - gap[0])[-times:]
+    outages = []
+    for start, end in sorted(longest):
+        waiting = log.unfinished(start)
+        require(waiting, "no job waited")
+        until = None if end == log.end else end
+        claim = outage(app.row(app.default_queue), max(start, min(waiting), since), until, rules, within)
+        outages += claim["outages"]
+    return {"outages": outages}
+
+
+def outpaced(app, since, rules, within):
+    """Jobs keep succeeding, but the backlog has grown since that time, and its oldest job is as old as the outage."""
+    log = app.log()
+    require(log.successes[-1] > log.end - MARGIN_SECONDS, "the jobs have stopped")
+    waiting = log.unfinished(log.end)
+    middle = (since + log.end) / 2
+    earlier = [due for due in log.unfinished(middle) if due <= middle]
+    require(len(waiting) > len(earlier), "the backlog has not grown")
+    require(min(waiting) < since + MARGIN_SECONDS, "the oldest jobs have run")
+    return outage(app.row(app.default_queue), since, None, rules, within)
 
 
 def overdue(app, rules, within):

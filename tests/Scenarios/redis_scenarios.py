@@ -3,10 +3,55 @@
 import signal
 import time
 
-from applications import BullMq, Celery, RedisStream, Rq, Sidekiq
-from claims import JOBS_FAIL, JOBS_WAIT, READER_STUCK, WORKERS_GONE, failing, healthy, outage, overdue, stopped
+from applications import BullMq, Celery, RedisStream, Rq, Sidekiq, SidekiqWithImport
+from claims import (
+    JOBS_FAIL,
+    JOBS_WAIT,
+    READER_STUCK,
+    WORKERS_GONE,
+    failing,
+    healthy,
+    outage,
+    outpaced,
+    overdue,
+    stopped,
+)
 from run import require
 from servers import Sentinel
+
+EXPONENTIAL_BACKOFF = {"attempts": 10, "backoff": {"type": "exponential", "delay": 60_000}}
+
+
+def _begin(run, app, **settings):
+    """Starts one worker, and records half a minute after its first jobs."""
+    worker = app.worker(**settings)
+    app.add(5)
+    run.attach(app)
+    run.wait(30)
+    return worker
+
+
+def _import_first(run, app, count, seconds):
+    """Adds an import, behind which the steady jobs of the default queue wait for about 10 minutes."""
+    app.feed(0.1)
+    app.add(count, queue="import", seconds=seconds)
+    run.wait(570)
+    run.wait_until(lambda: len(app.log("import").successes) == count, "the import")
+    run.wait(60)
+    require(max(end - start for start, end in app.log().gaps()) > 540, "the other queue has not waited")
+    require(max(end - start for start, end in app.log("import").gaps()[:-1]) < 30, "the import has paused")
+    return healthy(app, pause=780)
+
+
+def _fail_slowly(run, seconds, **settings):
+    """Adds 20 Celery tasks, which all run at once. Each attempt fails after that many seconds."""
+    app = Celery(run)
+    _begin(run, app, pool="threads", concurrency=20, **settings)
+    since = app.begin("broken")
+    app.add(20, seconds=seconds)
+    run.wait(seconds + 345)
+    return failing(app, since, JOBS_FAIL, within=300)
+
 
 # Healthy applications
 
@@ -69,6 +114,39 @@ def bullmq_retries_in_batches(run):
     return healthy(app, retries=True)
 
 
+def bullmq_late_retries(run):
+    """Of 3 BullMQ jobs a second, 8% wait 15 minutes for a retry. The others succeed, and removeOnComplete deletes them."""
+    app = BullMq(run)
+    app.worker()
+    app.feed(3, flaky=0.08, backoff=900, options={"removeOnComplete": True})
+    run.attach(app)
+    run.wait(480)
+    log = app.log()
+    require(len(log.failures) < 0.12 * len(log.due), f"{len(log.failures)} of {len(log.due)} jobs have failed")
+    return healthy(app, lost=len(log.failures), retries=True)
+
+
+def bullmq_unnamed_worker(run):
+    """A BullMQ worker whose Redis user may not name its connections works off 300 jobs of one second each."""
+    app = BullMq(run)
+    app.server.call("ACL", "SETUSER", "worker", "on", ">worker", "~*", "&*", "+@all", "-client|setname")
+    _begin(run, app, rate=1, redis_user="worker")
+    app.add(300)
+    run.wait(360)
+    connections = [line for line in app.server.call("CLIENT", "LIST") if " user=worker " in line]
+    require(connections and all(" name= " in line for line in connections), "the worker has no unnamed connections")
+    return healthy(app)
+
+
+def bullmq_long_jobs(run):
+    """One BullMQ worker has four jobs of 4 minutes that report progress. The recording ends during the last one."""
+    app = BullMq(run)
+    _begin(run, app)
+    app.add(4, seconds=240)
+    run.wait(765)
+    return healthy(app, pause=270, lost=1)
+
+
 def bullmq_rate_limit(run):
     """BullMQ imports 1,000 jobs at a limit of 2 a second, beside a job scheduler and jobs that are delayed by a day."""
     app = BullMq(run)
@@ -121,6 +199,13 @@ def sidekiq_batches(run):
     return healthy(app, pause=60, retries=True)
 
 
+def sidekiq_import_first(run):
+    """A Sidekiq process takes an import of 10 minutes before the jobs of a less urgent queue."""
+    app = SidekiqWithImport(run)
+    _begin(run, app)
+    return _import_first(run, app, 1200, seconds=5)
+
+
 def celery_retries(run):
     """Of 2 Celery tasks a second, 8% call retry() once or twice, with the default delay of 3 minutes."""
     app = Celery(run)
@@ -141,6 +226,13 @@ def rq_scheduler(run):
     run.attach(app)
     run.wait(480)
     return healthy(app, finish=90, retries=True)
+
+
+def rq_import_first(run):
+    """An RQ worker takes an import of 10 minutes before the jobs of a less urgent queue."""
+    app = Rq(run)
+    _begin(run, app, queues="import,mail")
+    return _import_first(run, app, 140, seconds=4)
 
 
 def sentinel_failovers(run):
@@ -191,6 +283,53 @@ def bullmq_new_error(run):
     since = app.begin("broken")
     run.wait(345)
     return failing(app, since, JOBS_FAIL, within=300)
+
+
+def bullmq_duplicates_failing(run):
+    """A producer adds the same 50 BullMQ job ids every 10 seconds. Every attempt fails, with an exponential backoff."""
+    app = BullMq(run)
+    _begin(run, app)
+    since = app.begin("broken")
+    for _ in range(35):
+        app.add(50, duplicates="fixed", options=EXPONENTIAL_BACKOFF)
+        run.wait(10)
+    return failing(app, since, JOBS_FAIL, within=300)
+
+
+def bullmq_debounced_failing(run):
+    """BullMQ debounces five additions into each job. Every attempt begins to fail, with an exponential backoff."""
+    app = BullMq(run)
+    app.worker()
+    app.feed(2, delay=5, duplicates="debounced", options=EXPONENTIAL_BACKOFF)
+    run.attach(app)
+    run.wait(60)
+    log = app.log()
+    require(len(log.successes) <= len(log.due), "the additions were not debounced")
+    since = app.begin("broken")
+    run.wait(345)
+    return failing(app, since, JOBS_FAIL, within=300)
+
+
+def bullmq_long_backoff(run):
+    """50 BullMQ jobs always fail, and wait 400 seconds for each retry."""
+    app = BullMq(run)
+    _begin(run, app)
+    since = app.begin("broken")
+    app.add(50, backoff=400)
+    run.wait(670)
+    require(len(app.log().failures) == 100, "not every job has failed twice")
+    return failing(app, since, JOBS_FAIL, within=300)
+
+
+def bullmq_limiter_too_low(run):
+    """A BullMQ worker with concurrency 50 starts 2 jobs a second, each of 2 seconds. After a burst, 3 a second arrive."""
+    app = BullMq(run)
+    _begin(run, app, rate=0.5, limit=2, concurrency=50)
+    since = time.time()
+    app.add(1200)
+    app.feed(3)
+    run.wait(520)
+    return outpaced(app, since, JOBS_WAIT, within=480)
 
 
 def bullmq_delayed_worker_gone(run):
@@ -268,6 +407,53 @@ def celery_all_retrying(run):
     since = app.begin("broken")
     run.wait(345)
     return failing(app, since, JOBS_FAIL, within=300)
+
+
+def celery_slow_failures(run):
+    """Each of 20 Celery tasks fails after 120 seconds, and calls retry() with the default delay of 3 minutes."""
+    return _fail_slowly(run, 120)
+
+
+def celery_slow_failures_short_backoff(run):
+    """Each of 20 Celery tasks fails after 60 seconds, and is retried after 5 seconds, up to 100 times."""
+    return _fail_slowly(run, 60, backoff=5, retries=100)
+
+
+def celery_prefetched_hung(run):
+    """A Celery worker with concurrency 4 hangs in four tasks, and has prefetched the other ten."""
+    app = Celery(run)
+    _begin(run, app, concurrency=4)
+    app.begin("hung")
+    app.add(14)
+    run.wait(520)
+    require(app.server.call("LLEN", "celery") == ["0"], "the worker has not prefetched every task")
+    return stopped(app, JOBS_WAIT, within=480)
+
+
+def celery_prefetched_killed(run):
+    """The only Celery worker is killed while it runs four tasks and has prefetched the other ten."""
+    app = Celery(run)
+    worker = _begin(run, app, concurrency=4)
+    app.add(14, seconds=60)
+    run.wait(10)
+    require(app.server.call("LLEN", "celery") == ["0"], "the worker has not prefetched every task")
+    run.kill(worker)
+    since = time.time()
+    run.wait(490)
+    return stopped(app, WORKERS_GONE, within=450, since=since)
+
+
+def rq_killed_with_scheduler(run):
+    """The only RQ worker is killed together with its scheduler, while immediate and scheduled jobs keep arriving."""
+    app = Rq(run)
+    worker = app.worker(scheduler=True)
+    app.feed(0.2)
+    app.feed(0.2, delay=20)
+    run.attach(app)
+    run.wait(45)
+    run.kill(worker)
+    run.wait(645)
+    return stopped(app, WORKERS_GONE, within=600)
 
 
 def rq_without_scheduler(run):

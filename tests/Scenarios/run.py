@@ -9,7 +9,7 @@ import subprocess
 import threading
 import time
 
-MAX_SECONDS = 720
+MAX_SECONDS = 1200
 START_SECONDS = 180
 
 interrupted = threading.Event()
@@ -67,9 +67,9 @@ class Run:
         self._turn.enter_context(lock)
         require(not interrupted.is_set(), "interrupted")
 
-    def attach(self, application):
-        """Starts the recording as soon as the application has finished its first job."""
-        self.wait_until(lambda: application.log().successes, "the first job")
+    def attach(self, application, after="successes"):
+        """Starts the recording as soon as the application's log has `successes`, or `failures`."""
+        self.wait_until(lambda: getattr(application.log(), after), "the first job")
         self._turn.close()
         self._application = application
         # The truth of an earlier run does not describe the new recording.

@@ -90,6 +90,9 @@ class Kafka:
             "num.partitions": 6,
             "offsets.topic.num.partitions": 2,
             "offsets.topic.replication.factor": 1,
+            "transaction.state.log.num.partitions": 2,
+            "transaction.state.log.replication.factor": 1,
+            "transaction.state.log.min.isr": 1,
         }
         (run.folder / "server.properties").write_text("".join(f"{key}={value}\n" for key, value in properties.items()))
         java = [*JAVA, "-Xmx256m", "-cp", self.libs / "*"]

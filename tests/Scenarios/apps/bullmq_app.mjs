@@ -1,12 +1,13 @@
-// A BullMQ application. A request can have a `delay`, a `backoff`, or `every` for a job scheduler.
-// A worker can have a QUEUE, and a LIMIT of jobs a second.
+// A BullMQ application. A request can have a `delay`, a `backoff`, the `seconds` that each job takes, further
+// `options` of BullMQ, a kind of `duplicates`, or `every` for a job scheduler.
+// A worker can have a QUEUE, a CONCURRENCY, a LIMIT of jobs a second, and a REDIS_USER whose password is its name.
 import { appendFileSync, existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { JOB_LIBRARIES, PORT, SENTINELS, RATE, LIMIT, QUEUE = "mail" } = process.env;
+const { JOB_LIBRARIES, PORT, SENTINELS, RATE, LIMIT, REDIS_USER, CONCURRENCY = 1, QUEUE = "mail" } = process.env;
 const require = createRequire(`${JOB_LIBRARIES}/`);
 const { Queue, Worker } = require("bullmq5");
 
@@ -17,7 +18,20 @@ function log(event, queue, id, delay = 0) {
   appendFileSync("log", `${Date.now() / 1000} ${event} ${queue} ${id} ${delay}\n`);
 }
 
-async function add(queue, { jobs, delay = 0, backoff, every }) {
+// Each kind returns the id under which the log shows a job, and the options that make BullMQ merge its additions.
+const DUPLICATES = {
+  none: (job) => ({ id: job.id }),
+  // Every request repeats the same ids.
+  fixed: (job, index) => ({ id: `row-${index}`, opts: { jobId: `row-${index}` } }),
+  // Five consecutive additions become one job.
+  debounced: (job) => {
+    const id = `customer-${Math.floor(job.id / 5)}`;
+    return { id, opts: { deduplication: { id, ttl: 5000, extend: true, replace: true } } };
+  },
+};
+const addedIds = new Set();
+
+async function add(queue, { jobs, delay = 0, backoff, seconds, options, duplicates = "none", every }) {
   if (every) {
     await queue.upsertJobScheduler("report", { every: every * 1000 });
     log("added", queue.name, "run-1");
@@ -25,8 +39,15 @@ async function add(queue, { jobs, delay = 0, backoff, every }) {
   }
 
   const retries = backoff && { attempts: 5, backoff: { type: "fixed", delay: backoff * 1000 } };
-  await queue.addBulk(jobs.map((data) => ({ name: "send", data, opts: { delay: delay * 1000, ...retries } })));
-  for (const job of jobs) log("added", queue.name, job.id, delay);
+  const additions = jobs.map((job, index) => {
+    const { id, opts } = DUPLICATES[duplicates](job, index);
+    return { name: "send", data: { ...job, id, seconds }, opts: { delay: delay * 1000, ...retries, ...options, ...opts } };
+  });
+  await queue.addBulk(additions);
+  for (const { data } of additions) {
+    if (!addedIds.has(data.id)) log("added", queue.name, data.id, delay);
+    addedIds.add(data.id);
+  }
 }
 
 async function produce() {
@@ -40,6 +61,14 @@ async function produce() {
   }
 }
 
+async function workWithProgress(job, seconds) {
+  const steps = Math.ceil(seconds / 5);
+  for (let step = 1; step <= steps; step++) {
+    await sleep((seconds * 1000) / steps);
+    await job.updateProgress(Math.round((100 * step) / steps));
+  }
+}
+
 async function perform(worker, job) {
   const { repeat } = job.opts;
   const id = repeat ? `run-${repeat.count}` : job.data.id;
@@ -48,6 +77,7 @@ async function perform(worker, job) {
 
   while (existsSync("hung")) await sleep(1000);
   await sleep(1000 / RATE);
+  if (job.data.seconds) await workWithProgress(job, job.data.seconds);
   try {
     if (existsSync("throttled")) {
       await worker.rateLimit(20_000);
@@ -64,7 +94,9 @@ async function perform(worker, job) {
 
 function work() {
   const limiter = LIMIT && { max: Number(LIMIT), duration: 1000 };
-  const worker = new Worker(QUEUE, (job) => perform(worker, job), { connection, limiter });
+  const login = REDIS_USER && { username: REDIS_USER, password: REDIS_USER };
+  const options = { connection: { ...connection, ...login }, limiter, concurrency: Number(CONCURRENCY) };
+  const worker = new Worker(QUEUE, (job) => perform(worker, job), options);
   worker.on("error", console.error);
   process.on("SIGTERM", () => worker.close().then(() => process.exit()));
 }

@@ -46,9 +46,10 @@ def pace():
     time.sleep(max(0, _free_at - now))
 
 
-def perform(queue, job, is_flaky=False):
+def perform(queue, job, is_flaky=False, seconds=0):
     while Path("hung").exists():
         time.sleep(1)
+    time.sleep(seconds)
     pace()
     if has("broken"):
         log("failed", queue, job)

@@ -1,4 +1,7 @@
-"""An RQ application. A request can have a `delay` and a `backoff`. With SCHEDULER, the worker also moves due jobs."""
+"""An RQ application. A request can have a `delay`, a `backoff`, and the `seconds` that each job takes.
+
+A worker can have QUEUES, with the most urgent first. With SCHEDULER, it also moves due jobs.
+"""
 
 import os
 from datetime import timedelta
@@ -10,9 +13,9 @@ from common import IS_PRODUCER, PORT, log, perform, requests
 RETRIES = 4
 
 
-def send(job, failures):
+def send(job, failures, seconds):
     current = rq.get_current_job()
-    perform(current.origin, job, RETRIES - current.retries_left < failures)
+    perform(current.origin, job, RETRIES - current.retries_left < failures, seconds)
 
 
 def produce(connection):
@@ -21,7 +24,7 @@ def produce(connection):
         delay = request.get("delay", 0)
         retry = rq.Retry(max=RETRIES, interval=request.get("backoff", 0))
         for job in request["jobs"]:
-            call = ["rq_app.send", job["id"], job["failures"]]
+            call = ["rq_app.send", job["id"], job["failures"], request.get("seconds", 0)]
             if delay:
                 queue.enqueue_in(timedelta(seconds=delay), *call, retry=retry)
             else:
@@ -35,4 +38,5 @@ if __name__ == "__main__":
     if IS_PRODUCER:
         produce(server)
     else:
-        rq.Worker(["mail"], connection=server).work(with_scheduler="SCHEDULER" in os.environ)
+        queues = os.environ.get("QUEUES", "mail").split(",")
+        rq.Worker(queues, connection=server).work(with_scheduler="SCHEDULER" in os.environ)

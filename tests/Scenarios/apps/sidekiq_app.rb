@@ -1,25 +1,25 @@
 # A Sidekiq application with the default retries. Run directly, it is the producer. The worker loads this file too.
+# A request can have the `seconds` that each job takes.
 require "json"
 require "sidekiq"
 
 ENV["REDIS_URL"] = "redis://127.0.0.1:#{ENV.fetch("PORT")}"
 
-def log(event, id)
-  File.write("log", "#{Time.now.to_f} #{event} mail #{id} 0\n", mode: "a")
+def log(event, queue, id)
+  File.write("log", "#{Time.now.to_f} #{event} #{queue} #{id} 0\n", mode: "a")
 end
 
 class SendMail
   include Sidekiq::Worker
-  sidekiq_options queue: "mail"
   attr_accessor :earlier_attempts
 
-  def perform(id, failures)
-    sleep 1 / ENV.fetch("RATE").to_f
+  def perform(queue, id, failures, seconds)
+    sleep seconds + 1 / ENV.fetch("RATE").to_f
     raise "smtp.example.org:587 refused the connection" if File.exist?("broken") && rand < File.read("broken").to_f
     raise "HTTP 503 from api.example.org" if earlier_attempts < failures
-    log("succeeded", id)
+    log("succeeded", queue, id)
   rescue RuntimeError
-    log("failed", id)
+    log("failed", queue, id)
     raise
   end
 end
@@ -42,9 +42,11 @@ if $PROGRAM_NAME == __FILE__
   # The driver reads only the first line, so the library's warnings must not fill the pipe.
   $stdout.reopen($stderr)
   $stdin.each_line do |line|
-    JSON.parse(line)["jobs"].each do |job|
-      SendMail.perform_async(job["id"], job["failures"])
-      log("added", job["id"])
+    request = JSON.parse(line)
+    queue = request["queue"]
+    request["jobs"].each do |job|
+      SendMail.set(queue: queue).perform_async(queue, job["id"], job["failures"], request.fetch("seconds", 0))
+      log("added", queue, job["id"])
     end
   end
 end
