@@ -96,7 +96,7 @@ compose ps -aq | xargs "$engine" inspect -f '{{range .Mounts}}{{println .Name}}{
 ! grep -vE "^(${project}_|$)" "$work/volumes" || fail "A container has an anonymous volume."
 
 step repairs
-# The sample rule reports the lag first. reader_stuck waits 5 minutes for a group whose commits it has not seen.
+# The sample rule reports the lag first. reader_stuck waits 5 minutes.
 await has_problem jobs_failed
 await has_problem custom
 await repair redis retry-jobs/bull:emails '"all":true,"state":"failed"'

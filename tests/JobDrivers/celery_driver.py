@@ -18,6 +18,11 @@ app.conf.update(json.loads(SETTINGS))
 
 
 def run(label, data=None, **options):
+    if label == "hold progress":
+        celery.current_task.update_state(state="PROGRESS", meta={"done": 3, "total": 10})
+    if label == "hold retry" and celery.current_task.request.retries == 0:
+        message = "the first attempt fails"
+        raise ValueError(message)
     while label.startswith("hold") and Path("hold").exists():
         time.sleep(0.02)
     if label.startswith("bad") and Path("broken").exists():

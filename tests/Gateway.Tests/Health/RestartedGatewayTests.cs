@@ -19,7 +19,7 @@ public sealed class RestartedGatewayTests
     [Theory]
     [InlineData(0, SystemStates.Stopped)]
     [InlineData(1, SystemStates.Stalled)]
-    public void StuckGroup_StaysStuckUntilItMoves_WhateverItsStoredSchedule(int members, string state)
+    public void StuckGroup_StaysStuckUntilItMoves(int members, string state)
     {
         var peer = new SystemTracker();
         for (var second = 0; second < 1200; second += 30)
@@ -27,9 +27,9 @@ public sealed class RestartedGatewayTests
             Poll(peer, second, position: Math.Min(second, 290), members);
         }
 
-        var restarted = new SystemTracker { Stored = _ => new Schedule(TimeSpan.FromSeconds(200), Start.AddSeconds(290)) };
+        var restarted = new SystemTracker();
         var first = Poll(restarted, 1201, position: 290, members);
-        Assert.Equal((state, false), (first.State, first.IsUndecided));
+        Assert.Equal(state, first.State);
         Assert.Equal(state, Poll(peer, 1210, position: 290, members).State);
         Assert.Equal(state, Poll(restarted, 1240, position: 290, members).State);
 
@@ -38,21 +38,24 @@ public sealed class RestartedGatewayTests
     }
 
     [Fact]
-    public void Stall_SurvivesAReadingThatHasNotFoundItsGroupYet_AndIsDatedByItsStop()
+    public void Stall_SurvivesAReadingThatHasNotFoundItsGroupYet()
     {
         var peer = new SystemTracker();
-        var rows = Enumerable.Range(0, 20).Select(poll => Poll(peer, poll * 30, Math.Min(poll * 30, 290), 1)).ToList();
+        for (var second = 0; second < 900; second += 30)
+        {
+            Poll(peer, second, Math.Min(second, 290), 1);
+        }
+
         var partial = new Reading(Start.AddHours(1));
         partial.GapIf(true, "SCAN", "The first scan has not finished.");
 
         Judge(new SystemTracker(), partial);
 
         Assert.Single(_stored!.Items);
-        Assert.Equal(Start.AddSeconds(291), rows[^1].StoppedAt);
     }
 
     [Fact]
-    public void Stream_ThatStoppedJustBeforeTheStart_IsDatedByItsLastRead_AlsoAfterARestartOfRedis()
+    public void StoppedGroup_StaysStopped_AfterARestartOfRedis()
     {
         var judge = new SystemTracker();
         ReaderAssessment? row = null;
@@ -67,7 +70,7 @@ public sealed class RestartedGatewayTests
             row = Judge(judge, reading)[0];
         }
 
-        Assert.Equal((SystemStates.Stopped, false, Start), (row!.State, row.IsUndecided, row.StoppedAt));
+        Assert.Equal(SystemStates.Stopped, row!.State);
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Backends.Adapters.Observed;
 using Quorate.Gateway.Backends.Systems;
 using Quorate.Gateway.Backends.Systems.Assessment;
 using Quorate.Gateway.Backends.Systems.Assessment.Readers;
@@ -169,7 +170,9 @@ public sealed class UnknownRuleTests
     {
         var now = Start.AddSeconds(130);
         var pending = Firing(Behind.Rule, Behind.Problem.Subject, Start.AddSeconds(pendingSince));
-        var row = Slow(500) with { IsAgeUnverified = true, FirstSeenAt = Start, HasPace = hasPace };
+        var tracker = new SystemTracker();
+        tracker.Assess(At(position: 0), Start);
+        var row = tracker.Assess(At(position: hasPace ? 50 : 0), now) with { MayDrain = false };
         var facts = new SystemFacts(Bus(now, row))
         {
             ChangedAt = new Dictionary<string, DateTimeOffset> { ["bus"] = Start },
@@ -178,6 +181,9 @@ public sealed class UnknownRuleTests
         var evaluation = new HealthJudge().Judge(new(now, facts) { Open = [Pending(pending.Problem)] });
 
         Assert.Equal(fires, Assert.Single(evaluation.Verdicts).Fires);
+
+        static ReaderObservation At(int position) =>
+            new("billing", "group", "orders", "records", 1, [new(0, position, 1000, Start.AddSeconds(position - 500))]);
     }
 
     /// <summary>The group reads at half the pace of its producer. Its timestamp is read in every other poll.</summary>

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Adapters.Observed;
 using Quorate.Gateway.Backends.Redis.Jobs.Celery;
 using Quorate.Gateway.Operations.Health;
@@ -82,14 +83,6 @@ internal sealed class SimulatedDay
             [new("digest", 120, random.Next(120)), new("batches", 90, random.Next(90), WorkSeconds: 90), nightly];
         _edits = [random.Next(200, 800), .. Enumerable.Range(0, 6).Select(i => (i * 14_400) + random.Next(14_400))];
 
-        // An earlier gateway has seen the last nightly runs.
-        var past = -4 * Seconds;
-        var earlier = new SimulatedPoller("jobs", () => [nightly.RowAt(midnight, past)], _store);
-        for (; past < 0; past += 30)
-        {
-            earlier.Read(At(past));
-        }
-
         // Each server goes down as soon as the one before is back.
         Period[] Rolling(int start)
         {
@@ -110,6 +103,12 @@ internal sealed class SimulatedDay
     /// <summary>The option <c>dormant</c> of both systems, which have a <see cref="SimulatedPast"/>.</summary>
     public TimeSpan? Dormant { get; init; }
 
+    /// <summary>The nightly group has the override that its user would set.</summary>
+    private static ObjectSettings Overridden { get; } = new()
+    {
+        PatienceOf = (group, _) => group == "export" ? TimeSpan.FromHours(36) : ObjectSettings.DefaultPatience,
+    };
+
     private DateTimeOffset Now => At(_second);
 
     private bool IsDeploying => Array.Exists(_deploys, Covers);
@@ -121,7 +120,7 @@ internal sealed class SimulatedDay
         SimulatedPoller[] pollers =
         [
             new("events", KafkaRows, _store) { Dormant = () => Dormant },
-            new("jobs", RedisRows, _store) { Dormant = () => Dormant },
+            new("jobs", RedisRows, _store) { Dormant = () => Dormant, Settings = () => Overridden },
         ];
         return StagedFaults.AreasOf(Cluster, Systems, now => new JobRules.Facts(Systems(now)));
 

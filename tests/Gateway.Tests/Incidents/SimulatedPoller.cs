@@ -8,13 +8,11 @@ namespace Quorate.Gateway.Tests.Incidents;
 /// <summary>What the gateways store in the cluster about the readers of their systems.</summary>
 internal sealed class SimulatedStore
 {
-    public Dictionary<string, Schedule> Schedules { get; set; } = [];
-
     /// <summary>By system.</summary>
     public Dictionary<string, Observations<ReaderStall>> Stalls { get; } = [];
 }
 
-/// <summary>Polls as a <see cref="SystemWatch"/> does, and shares schedules and stalls as a gateway does.</summary>
+/// <summary>Polls as a <see cref="SystemWatch"/> does, and shares stalls as a gateway does.</summary>
 internal sealed class SimulatedPoller
 {
     private readonly string _name;
@@ -31,7 +29,6 @@ internal sealed class SimulatedPoller
         _read = read;
         _store = store;
         Picture = Polls.Unread(name);
-        Tracker = new() { Stored = reader => ScheduleStore.Find(store.Schedules, name, reader) };
         Tracker.Stalls.Stored = () => store.Stalls.GetValueOrDefault(name);
     }
 
@@ -41,7 +38,9 @@ internal sealed class SimulatedPoller
     {
     }
 
-    public SystemTracker Tracker { get; }
+    public SystemTracker Tracker { get; } = new();
+
+    public Func<ObjectSettings> Settings { get; init; } = () => ObjectSettings.Default;
 
     public SystemPicture Picture { get; private set; }
 
@@ -86,8 +85,8 @@ internal sealed class SimulatedPoller
         }
 
         _failures = 0;
+        reading.Settings = Settings();
         Picture = (Picture with { View = view }).After(reading, Tracker.Assess(reading));
-        _store.Schedules = ScheduleStore.Merge(_store.Schedules, new() { [_name] = Tracker }, now);
         _store.Stalls[_name] = Tracker.Stalls.Take()!.After;
         return reading.At;
     }

@@ -29,7 +29,7 @@ internal sealed class Score(Recording recording)
 internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
 {
     /// <summary>Half of the longest scenario.</summary>
-    private const int Half = 360;
+    private const int Half = 610;
 
     private const int Downtime = 10;
 
@@ -38,9 +38,6 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
 
     /// <summary>The default of Kafka's clients. The gateway sees no work before its commit.</summary>
     private const int CommitInterval = 5;
-
-    /// <summary>The documented delay for a group whose usual interval is not known.</summary>
-    private const int UnknownInterval = 360;
 
     private readonly RoundHarness _round = new();
     private readonly SimulatedStore _store = new();
@@ -130,18 +127,22 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
             return notifiedAt > deadline;
         }
 
-        var delay = outage.Rules.Contains(ProblemKinds.ReaderStuck) ? UnknownInterval : outage.WithinSeconds;
-        deadline = Math.Max(deadline, stoppedAt + Downtime + delay);
+        deadline = Math.Max(deadline, stoppedAt + Downtime + outage.WithinSeconds);
         return notifiedAt > deadline && deadline < (outage.Until ?? score.Recording.Truth.End);
     }
 
-    /// <summary>The gateway keeps the tracks of its trends. The cluster keeps schedules and stalls.</summary>
+    /// <summary>The gateway keeps the tracks of its trends. The cluster keeps the stalls.</summary>
     private IEnumerable<IRuleArea> StartGateway()
     {
         var former = _pollers;
         _pollers = _scores.Select(score => score.Recording).ToDictionary(
             each => each.Name,
-            each => new SimulatedPoller(each.Name, each.Read, _store) { IsViewed = isViewed, CanPoll = each.HasPoll });
+            each => new SimulatedPoller(each.Name, each.Read, _store)
+            {
+                IsViewed = isViewed,
+                CanPoll = each.HasPoll,
+                Settings = () => RuleSettings.Of(_round.Service<ActiveRules>().Read(), each.Name),
+            });
         foreach (var (name, poller) in former)
         {
             _pollers[name].Tracker.Restore(poller.Tracker.Memory.Server, poller.Tracker.Memory.SaveTracks(), _round.Now);

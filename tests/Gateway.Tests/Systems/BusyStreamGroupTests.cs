@@ -63,7 +63,7 @@ public sealed class BusyStreamGroupTests
             row = judge.Assess(
                 Group(position, members: 0) with { LastReadAt = readAt }, Start.AddSeconds(5 * acknowledged));
 
-            Assert.True(row.IsUndecided || !row.IsStuck);
+            Assert.False(row.IsStuck);
         }
 
         Assert.Equal(SystemStates.CatchingUp, row?.State);
@@ -88,37 +88,6 @@ public sealed class BusyStreamGroupTests
             var position = new PartitionObservation(0, acknowledged, 20, Start, $"8-0, {8 - acknowledged} pending");
             return Group(position, members) with { LastReadAt = Start, Consumers = [] };
         }
-    }
-
-    [Fact]
-    public void PauseOfTwoMinutes_IsKnownToAGatewayThatStartsDuringABurst()
-    {
-        var first = new SystemTracker();
-        var stored = new Dictionary<string, Schedule>();
-        var writes = 0;
-        for (var second = 70; second < 2100; second += 5)
-        {
-            Poll(first, second);
-            var merged = ScheduleStore.Merge(stored, new() { ["s"] = first }, Start.AddSeconds(second));
-            writes += merged.Except(stored).Any() ? 1 : 0;
-            stored = merged;
-        }
-
-        var next = new SystemTracker { Stored = reader => ScheduleStore.Find(stored, "s", reader) };
-
-        Assert.InRange(writes, 1, 5);
-        for (var second = 2100; second < 2700; second += 5)
-        {
-            Assert.NotEqual(SystemStates.Stalled, Poll(next, second));
-        }
-    }
-
-    /// <summary>The group works for 70 s, and then pauses for 140 s.</summary>
-    private static string Poll(SystemTracker judge, int second)
-    {
-        var read = second - Math.Max(0, (second % 210) - 70);
-        var position = new PartitionObservation(0, read, second + 1, Start.AddSeconds(read), $"{read}-0, 0 pending");
-        return judge.RowOf(Group(position, members: 1), Start.AddSeconds(second)).State;
     }
 
     private static ReaderObservation Group(PartitionObservation position, int members) =>

@@ -49,9 +49,8 @@ public sealed class SlowStreamGroupTests(GuardedFixture gateways)
             _clock.Now += TimeSpan.FromSeconds(Poll);
         }
 
-        // Twice the interval, and then the rule's delay.
         Assert.Equal(
-            [("reader_stuck r/batch/s", StopAt + 180 + 30), ("reader_stuck r/periodic/s", StopAt + 240 + 30)],
+            [("reader_stuck r/batch/s", StopAt + 300), ("reader_stuck r/periodic/s", StopAt + 300)],
             firedAt.Select(each => (each.Key, each.Value)).Order());
 
         async Task<RedisValue[]> ReadAsync(string group) =>

@@ -4,6 +4,7 @@ using Quorate.Gateway.Backends.Kafka;
 using Quorate.Gateway.Backends.Kafka.Calls;
 using Quorate.Gateway.Backends.Kafka.Worker;
 using Quorate.Gateway.Backends.Systems;
+using Quorate.Gateway.Operations.Health;
 using Quorate.Logs.Connections;
 
 namespace Quorate.Gateway.Operations.Demo;
@@ -12,8 +13,8 @@ namespace Quorate.Gateway.Operations.Demo;
 /// Attaches a simulated Kafka with three topics, a group that keeps up, and a group that has stopped. The brokers run in the
 /// Kafka worker, like all native Kafka code. The gateway's start does not wait for them.
 /// </summary>
-internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor supervisor, ILogger<DemoKafka> logger)
-    : BackgroundService
+internal sealed partial class DemoKafka(
+    ClusterClient cluster, SystemSet systems, KafkaSupervisor supervisor, ILogger<DemoKafka> logger) : BackgroundService
 {
     public const string SystemName = "simulated-kafka";
     public const string HealthyGroup = "shipping";
@@ -91,6 +92,18 @@ internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor super
         }));
     }
 
+    /// <summary>A visitor would otherwise see the stopped group only after 5 minutes. An existing override stays.</summary>
+    private async Task<bool> TryShortenDelayAsync(CancellationToken stop)
+    {
+        var sooner = new AlertOverrideView(ProblemKinds.ReaderStuck, AlertOverrideMatches.OneObject, $"{SystemName}/{LaggingGroup}")
+        {
+            ForMs = 10_000,
+            Reason = "The demo shows this group's outage without the usual wait.",
+        };
+        var key = RuleOverrides.KeyOf(sooner.Rule, sooner.Match, sooner.Subject);
+        return await RuleOverrides.Stored.TryPutAsync(cluster, key, WrittenOverride.Of(sooner), expected: 0, stop) is not null;
+    }
+
     /// <summary>Returns when the worker has restarted with other brokers.</summary>
     private async Task RunAsync(KafkaClient brokers, Budget budget, CancellationToken stop)
     {
@@ -107,8 +120,10 @@ internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor super
         // This group commits only once. Each further commit would outdate a user's preview of an offset reset.
         await ConsumeAsync(groups, LaggingGroup, Payments, state, perPartition: 1);
         await systems.AttachAsync(SystemName, address, stop, isSimulated: true);
+        var isAdjusted = false;
         while (state.Hosts == hosts)
         {
+            isAdjusted = isAdjusted || await TryShortenDelayAsync(stop);
             await Task.Delay(Step, stop);
             try
             {

@@ -110,15 +110,6 @@ public sealed class ReaderAssessorTests
             row => Assert.True(row.State == SystemStates.Ok && row.BehindSeconds <= interval + 5, $"{row}"));
     }
 
-    [Fact]
-    public void AGroupThatRunsOnASchedule_IsOk_AfterTwoPauses()
-    {
-        var rows = History(0, second => [new(0, second / 420 * 420, second + 1)], seconds: 2000);
-
-        Assert.Equal(SystemStates.Stopped, rows[400 / 5].State);
-        Assert.All(rows.Skip(840 / 5), row => Assert.Equal(SystemStates.Ok, row.State));
-    }
-
     [Theory]
     [InlineData(0, "5-0, 2 pending", SystemStates.Stopped)]
     [InlineData(1, "5-0, 2 pending", SystemStates.Stalled)]
@@ -130,9 +121,10 @@ public sealed class ReaderAssessorTests
         var row =
             new ReaderObservation("g", "group", "t", "records", 0, [new(0, 2, 60, Cursor: "5-0, 3 pending")]) { Pending = 3 };
         judge.RowOf(row, DateTimeOffset.UnixEpoch);
+        judge.RowOf(row with { }, DateTimeOffset.UnixEpoch.AddSeconds(300));
 
         var after = judge.RowOf(
-            row with { Members = members, Parts = [new(0, 3, 60, Cursor: cursor)] }, DateTimeOffset.UnixEpoch.AddSeconds(40));
+            row with { Members = members, Parts = [new(0, 3, 60, Cursor: cursor)] }, DateTimeOffset.UnixEpoch.AddSeconds(340));
 
         Assert.Equal(state, after.State);
     }
@@ -156,7 +148,7 @@ public sealed class ReaderAssessorTests
                 Consumers = [new("worker", 0, At(readAt))],
             };
 
-            Assert.Equal(SystemStates.Ok, judge.RowOf(row, At(second)).State);
+            Assert.False(judge.Assess(row, At(second)).IsStuck);
         }
 
         static DateTimeOffset At(int second) => DateTimeOffset.UnixEpoch.AddSeconds(second);
@@ -167,7 +159,7 @@ public sealed class ReaderAssessorTests
     {
         var old = DateTimeOffset.UnixEpoch.AddDays(-1);
 
-        var abandoned = History(null, _ => [new(0, 5, 9, old, "5")], seconds: 60);
+        var abandoned = History(null, _ => [new(0, 5, 9, old, "5")], seconds: 300);
         var working = History(null, second => [new(0, second / 30, 1000, old, $"{second / 30}")]);
 
         Assert.Same(abandoned[^1], Assert.Single(abandoned, row => row.State == SystemStates.Stopped));
@@ -214,7 +206,8 @@ public sealed class ReaderAssessorTests
     [Fact]
     public void OneOffsetResetOfAStoppedGroup_IsNoProgress() =>
         Assert.All(
-            History(0, second => [new(0, second < 400 ? 0 : 10, 100)]), row => Assert.Equal(SystemStates.Stopped, row.State));
+            History(0, second => [new(0, second < 400 ? 0 : 10, 100)]).Skip(300 / 5),
+            row => Assert.Equal(SystemStates.Stopped, row.State));
 
     [Theory]
     [InlineData(true, 0.1, 0, 5)]

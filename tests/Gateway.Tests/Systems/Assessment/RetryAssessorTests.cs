@@ -96,6 +96,72 @@ public sealed class RetryAssessorTests
         Assert.All(found.Where(each => each.Second >= OutageAt + 270), each => Assert.NotNull(each.Failing));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Duplicates_AreNoSuccesses(bool keepsCompleted)
+    {
+        var queue = new GeneratedQueue(JobLibraries.BullMq, 120, Every(0.2)) { Additions = 5, KeepsCompleted = keepsCompleted };
+
+        Assert.NotNull(Play(queue with { FailsFrom = OutageAt }, until: OutageAt + 270)[^1].Failing);
+    }
+
+    [Theory]
+    [InlineData(400)]
+    [InlineData(3000)]
+    public void Outage_LastsWhileItsJobsWait(int backoff)
+    {
+        var queue = new GeneratedQueue(JobLibraries.BullMq, backoff, Enumerable.Range(0, 50).Select(job => 100 + (job / 100.0)));
+
+        var found = Play(queue with { FailsFrom = 0, FailsUntil = 5000 }, until: 7000).FindAll(each => each.Failing is not null);
+
+        var succeedsAt = 100 + ((4900 + backoff - 1) / backoff * backoff);
+        Assert.InRange(found[0].Second, 100, 400);
+        Assert.InRange(found[^1].Second, succeedsAt - 30, succeedsAt + 60);
+        Assert.Equal(((found[^1].Second - found[0].Second) / 30) + 1, found.Count);
+        Assert.Single(found.Select(each => each.Failing!.Since).Distinct());
+    }
+
+    [Fact]
+    public void SecondOutage_IsNews_WhileTheJobsOfTheFirstStillWait()
+    {
+        var batches = Enumerable.Range(0, 100).Select(job => 100 + (job / 50 * 2000) + (job / 1000.0));
+
+        var last = Play(new(JobLibraries.BullMq, 5000, batches) { FailsFrom = 0 }, until: 2400)[^1].Failing;
+
+        Assert.Equal((true, 100L), (last?.IsChange, last?.Count));
+        Assert.InRange((last!.Since - Start).TotalSeconds, 2100, 2101);
+    }
+
+    [Fact]
+    public void RetriesThatAreRunning_HaveNotRecovered()
+    {
+        var memory = RetryMemory.Empty;
+        for (var second = 0; second <= 420; second += 30)
+        {
+            var state = second >= 330 ? JobStates.Active : JobStates.Delayed;
+            var failing = Enumerable.Range(0, second < 150 ? 0 : 20).Select(id => new FailingJob($"{id}", 1, null) { State = state });
+            memory = RetryAssessor.Assess(memory, Observe(JobLibraries.Celery, second, [.. failing]));
+        }
+
+        Assert.Equal(20, memory.Failing?.Count);
+    }
+
+    [Fact]
+    public void RescuedFailures_AreNoSuccessesOfSidekiq()
+    {
+        var memory = RetryMemory.Empty;
+        for (var poll = 0; poll <= 7; poll++)
+        {
+            var failing = Enumerable.Range(0, poll == 0 ? 0 : 4)
+                .Select(id => new FailingJob($"{id}", poll, Start.AddSeconds(30 * poll)) { Rescues = poll });
+            var observed = Observe(JobLibraries.Sidekiq, 30 * poll, [.. failing]) with { SucceededInAllQueues = 4 * poll };
+            memory = RetryAssessor.Assess(memory, observed);
+        }
+
+        Assert.Equal(4, memory.Failing?.Count);
+    }
+
     [Fact]
     public void OldJobsWithoutTimes_AreNoOutage_HoweverOftenTheyFail()
     {
@@ -143,9 +209,18 @@ public sealed class RetryAssessorTests
                 .Select(job => queue.JobOf(job.At, second)).ToList();
             var observed = Observe(queue.Library, second, failing) with
             {
-                Appended = queue.Library == JobLibraries.BullMq ? added.Count : null,
+                Appended = queue.Library == JobLibraries.BullMq ? added.Count * queue.Additions : null,
                 SucceededInAllQueues = queue.Library == JobLibraries.Sidekiq ? added.Count - failing.Count : null,
             };
+            if (queue.Library is JobLibraries.BullMq or JobLibraries.Rq && queue.KeepsCompleted)
+            {
+                var ends = added.Where(job => job.Failures + 1 != queue.MaxAttempts).Select(job => job.At + (job.Failures * queue.Backoff));
+                var newest = ends.Where(at => at <= second).OrderDescending().Take(100).ToList();
+                var since = Math.Max(newest.DefaultIfEmpty().Min(), second - 240);
+                var successes = new Successes(Start.AddSeconds(since), newest.Count(at => at >= since));
+                observed = observed with { Retries = observed.Retries! with { Successes = successes, HasConfirmedEnds = true } };
+            }
+
             memory = RetryAssessor.Assess(memory, observed);
             found.Add((second, memory.Failing));
         }
@@ -167,6 +242,11 @@ public sealed class RetryAssessorTests
         public double FailedShare { get; init; } = 1;
 
         public int? MaxAttempts { get; init; }
+
+        /// <summary>How often each job is added. The library discards the duplicates, but counts them.</summary>
+        public int Additions { get; init; } = 1;
+
+        public bool KeepsCompleted { get; init; } = true;
 
         /// <summary>The failures after which the job waits for a retry.</summary>
         public int FailuresOf(double at, int until, Random random)

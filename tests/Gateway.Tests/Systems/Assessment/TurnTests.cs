@@ -69,34 +69,32 @@ public sealed class TurnTests
         Assert.Contains(assessed, each => each.Second < 1500 && each.Reader is { Age.Value: > 420, MayDrain: false });
     }
 
-    /// <summary>The turns of the waiting partitions are no commit interval.</summary>
     [Theory]
-    [InlineData(5, 50)]
-    [InlineData(30, 120)]
+    [InlineData(5, 310)]
+    [InlineData(30, 340)]
     public void Consumer_ThatHangsInALaterPartition_OfABacklogThatPredatesThePolls_IsStalledInTime(int poll, int within)
     {
         var consumer = new Consumer { Speed = 40, Hangs = second => second >= BurstAt + 500 };
 
         var assessed = consumer.Play(poll, until: 1200, from: BurstAt);
 
-        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, BurstAt + 510, BurstAt + 500 + within);
+        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, BurstAt + 780, BurstAt + 500 + within);
         Assert.DoesNotContain(assessed, each => each is { Second: > BurstAt + 150, Reader.State: SystemStates.Ok });
     }
 
     [Theory]
-    [InlineData(5, 20, 2000, 0, 45)]
-    [InlineData(30, 20, 2000, 0, 90)]
-    [InlineData(5, 20, 2000, BurstAt, 45)]
-    [InlineData(5, 40, 2000, BurstAt, 45)]
-    [InlineData(30, 6.7, 600, 0, 120)]
+    [InlineData(5, 20, 2000, 0, 310)]
+    [InlineData(30, 20, 2000, 0, 340)]
+    [InlineData(5, 40, 2000, BurstAt, 310)]
+    [InlineData(30, 6.7, 600, 0, 340)]
     public void Consumer_ThatHangsSoonAfterABacklog_IsStalledInTime(int poll, double speed, int burst, int from, int within)
     {
         var hangsAt = BurstAt + (int)(1.25 * 6 * burst / speed) + 180;
         var consumer = new Consumer { Speed = speed, Burst = burst, Trickle = 0.2, Hangs = second => second >= hangsAt };
 
-        var assessed = consumer.Play(poll, until: hangsAt + 300, from);
+        var assessed = consumer.Play(poll, until: hangsAt + 400, from);
 
-        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, hangsAt + 20, hangsAt + within);
+        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, hangsAt + 290, hangsAt + within);
     }
 
     /// <summary>Its batches grow until they take 4.6 minutes.</summary>
@@ -111,13 +109,13 @@ public sealed class TurnTests
         Assert.Empty(SecondsOf(consumer.Play(poll, until: 2400), reader => reader.IsStuck));
     }
 
-    /// <summary>The successor repeats the batch of 150 seconds that its predecessor had almost finished.</summary>
+    /// <summary>The successor repeats the batch of 150 seconds that its predecessor had begun.</summary>
     [Theory]
     [InlineData(5)]
     [InlineData(30)]
-    public void Successor_HasTheTimeOfABatch_UnlessItKeepsCrashing(int poll)
+    public void ReplacedMember_IsNoStall_UnlessItKeepsCrashing(int poll)
     {
-        var replaced = new Consumer { Speed = 3.3, Burst = 400, Trickle = 0.1, IsReplaced = second => second == 590 };
+        var replaced = new Consumer { Speed = 3.3, Burst = 400, Trickle = 0.1, IsReplaced = second => second == 520 };
         var crashing = new Consumer { Speed = 3.3, Burst = 400, Trickle = 0.1, IsReplaced = second => second > 500 && second % 60 == 0 };
 
         Assert.Empty(SecondsOf(replaced.Play(poll, until: 1500), reader => reader.IsStuck));
@@ -127,48 +125,48 @@ public sealed class TurnTests
     [Fact]
     public void Burst_DoesNotEndAStall()
     {
-        var assessed = new Consumer { Hangs = second => second >= 200 }.Play(poll: 5, until: 600);
+        var assessed = new Consumer { Hangs = second => second >= 200 }.Play(poll: 5, until: 900);
 
-        Assert.All(assessed.Where(each => each.Second >= 240), each => Assert.Equal(SystemStates.Stalled, each.Reader.State));
+        Assert.All(assessed.Where(each => each.Second >= 505), each => Assert.Equal(SystemStates.Stalled, each.Reader.State));
     }
 
     [Theory]
-    [InlineData(5, 35)]
-    [InlineData(30, 90)]
+    [InlineData(5, 305)]
+    [InlineData(30, 330)]
     public void StuckPartition_BesideOthersThatKeepUp_IsStalledInTime_AndStaysSoDuringABacklog(int poll, int within)
     {
-        var assessed = new Consumer { StuckFrom = 120 }.Play(poll, until: 1000);
+        var assessed = new Consumer { StuckFrom = -120 }.Play(poll, until: 1000, from: -300);
 
         Assert.All(
-            assessed.Where(each => each.Second >= 120 + within), each => Assert.Equal(SystemStates.Stalled, each.Reader.State));
+            assessed.Where(each => each.Second >= within - 120), each => Assert.Equal(SystemStates.Stalled, each.Reader.State));
     }
 
     [Fact]
     public void StuckPartition_InABacklog_IsStalled_OnceItsConsumerHasNothingElseToDo()
     {
-        var assessed = new Consumer { StuckFrom = BurstAt }.Play(poll: 5, until: 1000);
+        var assessed = new Consumer { StuckFrom = BurstAt }.Play(poll: 5, until: 1200);
 
         // The other five partitions take about 420 seconds.
-        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, BurstAt + 400, BurstAt + 480);
+        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, BurstAt + 700, BurstAt + 780);
         Assert.Equal(SystemStates.Stalled, assessed[^1].Reader.State);
     }
 
     [Fact]
     public void StuckPartition_OfAnotherMember_DoesNotWaitForABacklog()
     {
-        var assessed = new Consumer { StuckFrom = BurstAt, StuckMember = "b" }.Play(poll: 5, until: 400);
+        var assessed = new Consumer { StuckFrom = BurstAt, StuckMember = "b" }.Play(poll: 5, until: 700);
 
-        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, BurstAt + 30, BurstAt + 40);
+        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, BurstAt + 295, BurstAt + 310);
     }
 
     [Fact]
     public void Consumer_ThatHangsInABacklog_IsStalled_UntilItResumesInAnyPartition()
     {
-        var assessed = new Consumer { Hangs = second => second is >= 400 and < 600 }.Play(poll: 5, until: 1200);
+        var assessed = new Consumer { Hangs = second => second is >= 500 and < 900 }.Play(poll: 5, until: 1500);
 
         var stalled = assessed.FindAll(each => each.Reader.IsStuck);
-        Assert.InRange(stalled[0].Second, 425, 435);
-        Assert.InRange(stalled[^1].Second, 595, 605);
+        Assert.InRange(stalled[0].Second, 795, 805);
+        Assert.InRange(stalled[^1].Second, 895, 905);
     }
 
     private static List<int> SecondsOf(List<(int Second, ReaderAssessment Reader)> assessed, Func<ReaderAssessment, bool> holds) =>
@@ -215,9 +213,9 @@ public sealed class TurnTests
         {
             var tracker = new SystemTracker();
             var commits = new long[Partitions];
-            var commitAt = 3;
+            var commitAt = Math.Min(from, 0) + 3;
             List<(int, ReaderAssessment)> assessed = [];
-            for (var second = 0; second <= until; second++)
+            for (var second = Math.Min(from, 0); second <= until; second++)
             {
                 Produce(second);
                 if (IsReplaced(second))

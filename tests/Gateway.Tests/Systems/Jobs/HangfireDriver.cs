@@ -49,6 +49,12 @@ internal sealed class HangfireDriver : JobDriver
         new BackgroundJobClient(Storage).Enqueue(() => HangfireJobs.SendHourly(folder, "persistent", error));
     }
 
+    public void AddHeldRetry()
+    {
+        var folder = Folder;
+        new BackgroundJobClient(Storage).Enqueue(() => HangfireJobs.HoldTheRetry(folder));
+    }
+
     /// <summary>Schedules a job whose queue only its attribute names.</summary>
     public string ScheduleUrgent(string label)
     {
@@ -119,6 +125,19 @@ public static class HangfireJobs
 
     [AutomaticRetry(DelaysInSeconds = [3600])]
     public static void SendHourly(string folder, string label, string error) => Send(folder, label, error);
+
+    [AutomaticRetry(Attempts = 1, DelaysInSeconds = [1])]
+    public static void HoldTheRetry(string folder)
+    {
+        var tried = Path.Combine(folder, "tried");
+        if (!File.Exists(tried))
+        {
+            File.WriteAllText(tried, "");
+            throw new InvalidOperationException("The first attempt fails.");
+        }
+
+        Send(folder, "hold", "");
+    }
 
     [Queue("urgent")]
     public static void SendUrgent(string folder, string label) => Send(folder, label, "");

@@ -35,6 +35,8 @@ internal sealed class PolledLibrary : IAsyncDisposable
     /// <summary>How far the time of a poll is ahead of the real time.</summary>
     public TimeSpan Ahead { get; set; }
 
+    public ObjectSettings Settings { get; set; } = ObjectSettings.Default;
+
     /// <summary>Those of the last poll.</summary>
     public HashSet<SystemGap> Gaps { get; private set; } = [];
 
@@ -58,7 +60,7 @@ internal sealed class PolledLibrary : IAsyncDisposable
     {
         await Eventually.HoldsAsync(async () =>
         {
-            var reading = new Reading(DateTimeOffset.UtcNow + Ahead);
+            var reading = new Reading(DateTimeOffset.UtcNow + Ahead) { Settings = Settings };
             Gaps = reading.Gaps;
             await _installation.RecognizeAsync(Scanned.Concat(_installation.Library.Registries).ToHashSet(), reading);
             await _installation.Counter.CountSharedAsync(reading);

@@ -85,7 +85,7 @@ public sealed class RetryWaveTests
         Assert.Equal(Jobs, wave!.Count);
         Assert.Equal(hasErrors ? Jobs : 0, wave.Errors.Where(each => each.Error.EndsWith(Error)).Sum(each => each.Count));
         Assert.True(library.Queues.Single().Failed is null or 0);
-        Assert.Null(await WaveAtAsync(400));
+        Assert.Equal(Jobs, (await WaveAtAsync(1800))?.Count);
 
         async Task<FailingJobs?> WaveAtAsync(int seconds)
         {

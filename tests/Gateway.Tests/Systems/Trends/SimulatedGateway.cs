@@ -54,12 +54,11 @@ internal sealed class SimulatedGateway(GeneratedWorkload workload, Random random
         _dueAt += _spacing + (0.2 * random.NextDouble());
     }
 
-    /// <summary>The cluster keeps the schedules of the readers, and the gateway its tracks.</summary>
+    /// <summary>The gateway keeps its tracks.</summary>
     private void Restart(int second)
     {
-        var schedules = _tracker.Observed;
         var tracks = _tracker.Memory.SaveTracks();
-        _tracker = new() { Stored = reader => schedules.GetValueOrDefault(reader) };
+        _tracker = new();
         _tracker.Restore(null, tracks, Start.AddSeconds(second));
         _hasRestarted = true;
         _dueAt = second + random.Next(10, 60);
