@@ -95,15 +95,15 @@ internal static class Definitions
     };
 
     public static Definition Rule(QuorateClient client, string name, AlertRuleView? shown) => Of(
-        client, name, shown, () => FindAsync(client.ListAlertRulesAsync(), rule => rule.Name == name),
+        client, name, shown, async () => (await FindRuleAsync(client, name))!,
         rule => State(rule.Revision, new { rule.Expression, rule.ForMs, rule.Severity, rule.Advice, rule.Enabled }));
 
     public static Definition Override(
         QuorateClient client, string rule, string match, string subject, AlertOverrideView? shown) => Of(
         client, $"{rule} {match} {subject}", shown,
-        async () => (await FindAsync(client.ListAlertRulesAsync(), each => each.Name == rule))?.Overrides?
+        async () => (await FindRuleAsync(client, rule))?.Overrides?
             .FirstOrDefault(each => each.Match == match && each.Subject == subject)!,
-        each => State(each.Revision, new { each.Threshold, each.ForMs, each.Enabled }));
+        each => State(each.Revision, new { each.Threshold, each.ForMs, each.Enabled, each.ExpectedErrors }));
 
     public static Definition Channel(QuorateClient client, string name, AlertChannelView? shown) => Of(
         client, name, shown, () => FindAsync(client.ListAlertChannelsAsync(), channel => channel.Name == name),
@@ -134,6 +134,9 @@ internal static class Definitions
 
     internal static async Task<T> FindAsync<T>(Task<Page<T>> list, Func<T, bool> isWanted) =>
         (await list).Items.FirstOrDefault(isWanted)!;
+
+    internal static async Task<AlertRuleView?> FindRuleAsync(QuorateClient client, string name) =>
+        await FindAsync(client.ListAlertRulesAsync(), rule => rule.Name == name);
 
     internal static DefinitionState State(long? revision, object fields) =>
         new(revision, JsonSerializer.SerializeToElement(fields, ContractJson.Options));

@@ -73,6 +73,11 @@ internal static class IncidentTitle
         {
             facts.Add(Format.Name(server));
         }
+        else if (cause.Evidence.Jobs is { Surged: { } surged } jobs)
+        {
+            facts.Add(text[$"Measured.{EvidenceWords.Surge}", Format.Number(surged)]);
+            facts.Add(jobs.Failed > 0 ? text["Measured.OtherFailed", Format.Number(jobs.Failed)] : null);
+        }
         else if (cause.Failures is not null && AreOldFailures(cause, text))
         {
             // The title has the number and the age.
@@ -111,16 +116,18 @@ internal static class IncidentTitle
 
     /// <summary>Jobs with retries left have not failed yet, however long they wait for their next attempt.</summary>
     private static bool AreOldFailures(HealthProblem problem, Text text) =>
-        problem.Kind == ProblemKinds.JobsFailed && !RetryWave.IsIn(problem)
+        problem.Kind == ProblemKinds.JobsFailed && !RetryWave.IsIn(problem) && !EvidenceWords.IsSurge(problem)
         && !FailureWords.AreOngoing(problem.Failures, text);
 
     private static string NameOf(HealthProblem problem) => problem switch
     {
         { Cause: SystemCauses.OutOfMemory or SystemCauses.RecordsLost or SystemCauses.NoResponse } => problem.Cause,
+        { Cause: SystemCauses.OpenTransaction or SystemCauses.NeverCommitted } => problem.Cause,
         { Cause: NodeCauses.LeaderNotReachable or NodeCauses.NoNodeReachable } => problem.Cause,
         { Target.Aspect: ProblemTarget.Writes } => ProblemTarget.Writes,
         { Evidence.Lag.State: (SystemStates.Stopped or SystemStates.Stalled) and var state } => state,
         _ when RetryWave.IsIn(problem) => "jobs_failing",
+        _ when EvidenceWords.IsSurge(problem) => EvidenceWords.Surge,
         _ => problem.Kind,
     };
 }

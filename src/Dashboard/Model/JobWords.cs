@@ -63,7 +63,7 @@ internal static class JobWords
         var hasBacklog = row.Problems?.Any(
             kind => kind is ProblemKinds.JobsUnattended or ProblemKinds.JobsBehind or ProblemKinds.JobsGrowing);
         string[] urgent = hasBacklog == true
-            ? [JobStates.Ready, StateOfOverdue(jobs) ?? JobStates.Ready]
+            ? [JobStates.Ready, JobStates.Reserved, StateOfOverdue(jobs) ?? JobStates.Ready]
             : [JobStates.Failed, JobStates.Retrying];
         return urgent.Concat(jobs.States).FirstOrDefault(state => jobs.States.Contains(state) && jobs.CountOf(state) > 0)
             ?? jobs.States.FirstOrDefault();

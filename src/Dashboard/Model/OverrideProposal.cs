@@ -10,10 +10,14 @@ internal sealed record OverrideProposal(string Kind, double? Highest, TimeSpan L
     /// <summary>The next occurrence can be somewhat worse than this one.</summary>
     private const double Margin = 1.5;
 
-    private const long MaxDelaySeconds = 86_400;
+    private const long Day = 86_400;
+    private const long MaxDelaySeconds = OverrideScope.MaxDelayMs / 1000;
 
     private static readonly long[] DelaySteps =
-        [30, 60, 120, 180, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, MaxDelaySeconds];
+    [
+        30, 60, 120, 180, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200,
+        Day, 3 * Day / 2, 2 * Day, 3 * Day, 5 * Day, 7 * Day, 11 * Day, 14 * Day, 21 * Day, MaxDelaySeconds,
+    ];
 
     /// <summary>The value of these problems is not what their threshold limits.</summary>
     private static readonly string[] MeasuredApart =
@@ -21,6 +25,9 @@ internal sealed record OverrideProposal(string Kind, double? Highest, TimeSpan L
         ProblemKinds.JobsBehind, ProblemKinds.FollowerBehind, ProblemKinds.FollowerAway, ProblemKinds.RegionBehind,
         ProblemKinds.ClockOff, ProblemKinds.LockAwaited, ProblemKinds.MemberSlashed,
     ];
+
+    /// <summary>The length of a group's regular pauses. An alert that still fires has seen only a part of one.</summary>
+    public TimeSpan? RegularPause { get; init; }
 
     /// <summary>Whether the proposal changes the threshold. Otherwise it changes the delay.</summary>
     public bool IsOfThreshold
@@ -62,7 +69,8 @@ internal sealed record OverrideProposal(string Kind, double? Highest, TimeSpan L
                 return new(Enabled: false);
             }
 
-            var seconds = DelaySteps.FirstOrDefault(step => step >= Longest.TotalSeconds * Margin, MaxDelaySeconds);
+            var longest = Math.Max(Longest.TotalSeconds, RegularPause?.TotalSeconds ?? 0);
+            var seconds = DelaySteps.FirstOrDefault(step => step >= longest * Margin, MaxDelaySeconds);
             return new(ForMs: seconds * 1000);
         }
     }
@@ -77,7 +85,10 @@ internal sealed record OverrideProposal(string Kind, double? Highest, TimeSpan L
             highest = alerts.SelectMany(alert => new[] { alert.Peak?.Value, alert.Problem.Value }).Append(highest).Max();
         }
 
-        return new(kind, highest, alerts.Max(alert => (alert.ResolvedAt ?? now) - alert.Problem.Since));
+        return new(kind, highest, alerts.Max(alert => (alert.ResolvedAt ?? now) - alert.Problem.Since))
+        {
+            RegularPause = EvidenceWords.RegularPauseOf(alerts),
+        };
     }
 
     /// <summary>The comparison that an override's threshold completes; null if the rule has no threshold.</summary>

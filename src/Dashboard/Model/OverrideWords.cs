@@ -29,6 +29,16 @@ internal static class OverrideWords
             parts.Add(text["Override.DelayIs", text.Duration(TimeSpan.FromMilliseconds(delay))]);
         }
 
+        if (item.ExpectedErrors is { Count: > 0 } errors)
+        {
+            parts.Add(text.Count("Expected.Count", errors.Count));
+        }
+
+        if (item.PayloadsHidden is not null)
+        {
+            parts.Add(text["Expected.Hidden"]);
+        }
+
         return parts.Count == 0 ? text["Override.AsRule"] : string.Join(text["Board.Comma"], parts);
     }
 

@@ -38,6 +38,8 @@ public static class ProblemPlaces
         (ObjectKind.System, _, not null) => Addresses.With(page, ("filter", target.System)),
         (ObjectKind.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>
             JobPlaces.Of(id, problem, wave),
+        (ObjectKind.JobQueue, _, { } id) when problem.Evidence.Jobs is { Ready: 0, Reserved: > 0 } =>
+            Addresses.JobQueue(id, JobStates.Reserved),
         (ObjectKind.JobQueue, _, { } id) => Addresses.JobQueue(id, JobStates.Ready),
         (ObjectKind.Queue, _, { } queue) when problem.Kind == ProblemKinds.DeadLetters =>
             JobPlaces.InWave(Addresses.Queue(queue, MessageStates.Dead), wave ?? problem.Failures?.NewSince),

@@ -31,10 +31,11 @@ internal sealed record SystemFigure(string Id, double? Value, Func<double?, stri
         else if (jobs.Count > 0)
         {
             var age = system.ReadAt - jobs.Min(queue => queue.OldestAt);
-            var isBound = jobs.Exists(queue => queue is { OldestAt: null, Jobs.Ready: not 0 });
+            var isBound = jobs.Exists(queue => queue is { OldestAt: null, Jobs.Ready: not 0 } or { Jobs.Reserved: > 0 });
             var waited = isBound ? text["Lag.MoreThan", text.Duration(age)] : text.Duration(age);
             var oldest = age > TimeSpan.Zero ? text["Home.Oldest", waited] : null;
-            yield return new("waiting", Sum(jobs, queue => queue.Jobs!.Ready), Count, SelectJobs(JobStates.Ready), oldest);
+            var waiting = Sum(jobs, queue => queue.Jobs!.Ready + (queue.Jobs.Reserved ?? 0));
+            yield return new("waiting", waiting, Count, SelectJobs(JobStates.Ready), oldest);
             yield return new("failed", Sum(jobs, queue => queue.Jobs!.Failed), Count, SelectJobs(JobStates.Failed));
         }
         else

@@ -9,6 +9,8 @@ internal static class TrendWords
 
     public static string Of(SystemRow row, Text text) => TrendOf(row) switch
     {
+        // Deleted records also shrink a lag.
+        { EmptyInSeconds: not null } when row is SystemLag lag && LagWords.HasStillState(lag) => text["Topic.NotDraining"],
         { EmptyInSeconds: { } left } => text[row is SystemLag ? "Trend.CaughtUp" : "Trend.Empty", Roughly(left, text)],
         { GrowthPerSecond: > 0 } => "+" + Speed(row, text),
         { GrowthPerSecond: < 0 } => "−" + Speed(row, text),

@@ -111,12 +111,24 @@ public sealed class Text(TimeProvider? time = null, Clock? clock = null)
         $"{string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Refusal.{code}") ?? "{0}", Format.Name(detail))} ({code})";
 
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
-    public string Of(HealthProblem problem) => CustomAlertWords.Of(problem, this) is { } custom ? custom
-        : (_words.GetValueOrDefault($"SystemCause.{problem.SpecificCause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
-        ? string.Format(
-            CultureInfo.InvariantCulture, words, NameOf(problem.Target), ProblemValue.Of(problem, this), problem.Detail)
-            + FailureWords.Sentence(problem, this)
-        : Format.Name(problem.Message);
+    public string Of(HealthProblem problem)
+    {
+        if (CustomAlertWords.Of(problem, this) is { } custom)
+        {
+            return custom;
+        }
+
+        var cause = EvidenceWords.IsSurge(problem) ? EvidenceWords.Surge : problem.SpecificCause;
+        var words = _words.GetValueOrDefault($"SystemCause.{cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}");
+        if (words is null)
+        {
+            return Format.Name(problem.Message);
+        }
+
+        var sentence = string.Format(
+            CultureInfo.InvariantCulture, words, NameOf(problem.Target), ProblemValue.Of(problem, this), problem.Detail);
+        return sentence + EvidenceWords.Sentences(problem.Evidence, this) + FailureWords.Sentence(problem, this);
+    }
 
     /// <summary>What to do about a problem. Only built-in advice is translated.</summary>
     public string AdviceOn(HealthProblem problem)

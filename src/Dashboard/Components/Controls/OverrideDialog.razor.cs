@@ -4,7 +4,7 @@ namespace Quorate.Dashboard.Components.Controls;
 
 public partial class OverrideDialog(Clock clock)
 {
-    private const int MaxSeconds = 86_400;
+    private const long MaxSeconds = OverrideScope.MaxDelayMs / 1000;
 
     /// <summary>The alerts of each rule and object, as they were when the dialog opened.</summary>
     private List<List<AlertView>> _choices = [];
@@ -21,6 +21,9 @@ public partial class OverrideDialog(Clock clock)
     private string? _threshold;
     private string? _seconds;
     private bool _enabled;
+
+    /// <summary>Null until the user edits the expected errors. Until then, they are those of <see cref="Basis"/>.</summary>
+    private string? _expected;
 
     /// <summary>The override whose values the form began with.</summary>
     private AlertOverrideView? _loaded;
@@ -46,6 +49,19 @@ public partial class OverrideDialog(Clock clock)
 
     private AlertOverrideView? Stored => _loaded?.Match == _match && _loaded.Subject == Subject ? _loaded : null;
 
+    private AlertOverrideView? Basis => Stored ?? ExpectedErrors.BasisOf(_view?.Overrides ?? [], _match, Subject);
+
+    private bool EditsExpected => _rule == ProblemKinds.JobsFailed && Stored?.PayloadsHidden is null;
+
+    private string ExpectedText => _expected ?? string.Join('\n', Basis?.ExpectedErrors ?? []);
+
+    private List<string> Expected => ExpectedErrors.Parse(ExpectedText);
+
+    private string? ExpectedFault => _enabled ? ExpectedErrors.FaultOf(Expected, Text) : null;
+
+    /// <summary>Null keeps the stored errors, and an empty list removes them.</summary>
+    private List<string>? ExpectedToSave => EditsExpected && (Stored is not null || Expected is not []) ? Expected : null;
+
     private string Label => Alerts.Count > 0
         ? Text.AdjustFor(Alerts[0].Problem)
         : Text[Item is null ? "Override.Add" : "Roles.Edit"];
@@ -61,26 +77,20 @@ public partial class OverrideDialog(Clock clock)
         ? Text["Override.Title", _rule]
         : Text["Override.TitleOf", Item.Rule, Text.ScopeOf(Item)];
 
-    private bool IsComplete => _view is not null && Subject != "" && IsNumber(_threshold) && IsDelay;
+    private bool IsComplete =>
+        _view is not null && Subject != "" && IsNumber(_threshold) && IsDelay && ExpectedFault is null;
 
     private bool IsDelay => IsNumber(_seconds) && NumberOf(_seconds) is null or (>= 0 and <= MaxSeconds);
 
     private PutAlertOverrideRequest Request => _enabled
-        ? new(NumberOf(_threshold), DelayMs, Enabled: true)
+        ? new(NumberOf(_threshold), DelayMs, Enabled: true) { ExpectedErrors = ExpectedToSave }
         : new(Enabled: false);
 
     private long? DelayMs => NumberOf(_seconds) is { } seconds ? (long)Math.Round(seconds * 1000) : null;
 
-    private string? SubjectHint => ProblemKindInfo.Of(_rule).About switch
-    {
-        ObjectKind.Reader => Text["Override.GroupHint"],
-        ObjectKind.JobQueue => Text["Override.QueueHint"],
-        _ => null,
-    };
-
     private string DelayHint => IsDelay
         ? Text["Override.DelayHint", Text.Duration(TimeSpan.FromMilliseconds(_view?.ForMs ?? 0))]
-        : Text["Override.NoDelay"];
+        : Text["Override.NoDelay", Format.Number(MaxSeconds), Text.Seconds(MaxSeconds)];
 
     private static double? NumberOf(string? text)
     {
@@ -111,9 +121,20 @@ public partial class OverrideDialog(Clock clock)
     private string NameOfChoice(int index) =>
         _choices.ElementAtOrDefault(index)?[0] is { } alert ? $"{alert.Rule} · {Format.Name(alert.Problem.Subject!)}" : "";
 
-    private string Seen(OverrideProposal proposal) => proposal.IsOfThreshold
-        ? Text["Override.SeenValue", Format.Number(proposal.Highest)]
-        : Text["Override.SeenDuration", Text.Duration(proposal.Longest)];
+    private string Seen(OverrideProposal proposal) => proposal switch
+    {
+        { IsOfThreshold: true } => Text["Override.SeenValue", Format.Number(proposal.Highest)],
+        { RegularPause: { } pause } => EvidenceWords.OfPauses(pause, Text),
+        _ => Text["Override.SeenDuration", Text.Duration(proposal.Longest)],
+    };
+
+    private void EditExpected(string? text)
+    {
+        if ((text ?? "") != ExpectedText)
+        {
+            _expected = text ?? "";
+        }
+    }
 
     private async Task BeginAsync()
     {
@@ -148,7 +169,7 @@ public partial class OverrideDialog(Clock clock)
 
     private async Task ProposeAsync(ProblemTarget target)
     {
-        var rule = await FindRuleAsync();
+        var rule = await Definitions.FindRuleAsync(Regional.Client, _rule);
         var overrides = rule?.Overrides ?? [];
         var applying = OverrideScope.MostSpecific(overrides, target);
 
@@ -159,7 +180,7 @@ public partial class OverrideDialog(Clock clock)
             _subject = applying.Match == _match ? applying.Subject : target.Subject;
         }
 
-        var probe = await DryRunAsync(new(Enabled: true));
+        var probe = await Regional.Client.PutAlertOverrideAsync(_rule, _match, Subject, new(Enabled: true), dryRun: true);
         var alerts = Alerts.Where(alert => alert.Rule == _rule && probe.Override.Covers(alert.Problem.Target));
         _proposal = OverrideProposal.Of([.. _choices[_chosen].Union(alerts)], probe.Highest, clock.Now);
 
@@ -172,13 +193,7 @@ public partial class OverrideDialog(Clock clock)
         _view = rule;
     }
 
-    private Task<AlertOverrideChange> DryRunAsync(PutAlertOverrideRequest request) =>
-        Regional.Client.PutAlertOverrideAsync(_rule, _match, Subject, request, dryRun: true);
-
-    private async Task ReadRuleAsync() => _view = await FindRuleAsync();
-
-    private async Task<AlertRuleView?> FindRuleAsync() =>
-        (await Regional.Client.ListAlertRulesAsync()).Items.FirstOrDefault(rule => rule.Name == _rule);
+    private async Task ReadRuleAsync() => _view = await Definitions.FindRuleAsync(Regional.Client, _rule);
 
     private void Fill(AlertOverrideView? item)
     {
@@ -186,6 +201,7 @@ public partial class OverrideDialog(Clock clock)
         _threshold = TextOf(item?.Threshold);
         _seconds = TextOf(item?.ForMs / 1000.0);
         _enabled = item?.Enabled ?? true;
+        _expected = null;
     }
 
     private void Merge(OtherChange other)
@@ -194,5 +210,6 @@ public partial class OverrideDialog(Clock clock)
         _threshold = change.Merge(_threshold, item => TextOf(item.Threshold));
         _seconds = change.Merge(_seconds, item => TextOf(item.ForMs / 1000.0));
         _enabled = change.Merge(_enabled, item => item.Enabled);
+        _expected = string.Join('\n', change.MergeList(Expected, item => item.ExpectedErrors ?? []));
     }
 }

@@ -118,6 +118,7 @@ public partial class ObjectRepair
     private string? BlockedAt(SystemLag lag) => (_system?.Kind, lag) switch
     {
         (_, { State: not (SystemStates.Stopped or SystemStates.Stalled) }) => null,
+        _ when Affected.Alert.Problem.Cause == SystemCauses.OpenTransaction => null,
         _ when !User.May(Permission.Read(AccessAreas.Systems, $"{lag.System}/{lag.Reads}")) => null,
         ("redis", { PendingEntries: [var oldest, ..] }) => oldest.Id,
         ("kafka", _) when LagWords.Blocking(lag) is { } part => $"{Format.Id(part.Partition)}:{Format.Id(part.Position)}",
@@ -209,6 +210,10 @@ public partial class ObjectRepair
     {
         ("redis", { Pending: > 0, Consumers: [var first, ..] }) => InStream(lag, Text["Incident.MostPending", first.Name, Format.Number(first.Pending)]),
         ("redis", { Pending: 0, Members: 0, Behind: > 0 }) => InStream(lag, Text["Incident.NonePending"]),
+        _ when Affected.Alert.Problem.Evidence.Lag is { OpenTransactionAt: { } offset, Partition: { } partition } => (
+            Text["Topic.BlockedByTransaction", lag.Reads, Format.Id(partition), Format.Id(offset)],
+            TopicPlaces.Group(lag.System, lag.Name),
+            Text["Topic.ShowPartitions"]),
         ("kafka", { State: SystemStates.Stopped or SystemStates.Stalled }) when LagWords.Blocking(lag) is { } part => (
             Text["Topic.Blocked", lag.Reads, Format.Id(part.Partition), Format.Id(part.Position)],
             TopicPlaces.Group(lag.System, lag.Name, next: GroupPartition.IdOf(lag.Reads, part.Partition)),
@@ -235,6 +240,7 @@ public partial class ObjectRepair
             .. TimeOf("first-failure", Text["Incident.FirstFailure"], Affected.Alert.Problem.Failures?.NewSince),
             .. IfAny("failed", Text.Word("JobState", JobStates.Failed), FailedOf(jobs)),
             .. IfAny("ready", Text["Incident.Ready"], jobs.Ready),
+            .. IfAny("reserved", Text.Word("JobState", JobStates.Reserved), jobs.Reserved),
             .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
         ],
         SystemQueue { Jobs: { } jobs } queue when IsAboutWaiting(jobs) =>
@@ -242,6 +248,7 @@ public partial class ObjectRepair
             .. IfAny("overdue", Text["Jobs.Overdue"], jobs.Overdue),
             .. TimeOf("overdue-since", Text["Evidence.overdue_since"], jobs.OldestOverdueAt),
             .. IfAny("ready", Text["Incident.Ready"], jobs.Ready),
+            .. IfAny("reserved", Text.Word("JobState", JobStates.Reserved), jobs.Reserved),
             .. TimeOf("oldest", Text["Evidence.oldest"], queue.OldestAt),
             .. Optional("rate-limit", Text["Jobs.RateLimit"], jobs.RateLimitMax, _ => JobWords.RateLimit(jobs, Text) ?? ""),
             .. TimeOf("throttled", Text["Incident.ThrottledUntil"], jobs.ThrottledUntil),
@@ -253,6 +260,7 @@ public partial class ObjectRepair
             .. TimeOf(
                 "last-failure", Text["Incident.LastFailure"], _failures?.Groups.Max(errors => errors.LastAt) ?? jobs.LastFailedAt),
             ("ready", Text["Incident.Ready"], Format.Number(jobs.CountOf(JobStates.Ready))),
+            .. IfAny("reserved", Text.Word("JobState", JobStates.Reserved), jobs.Reserved),
             .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
         ],
         SystemQueue queue => [("depth", Text["Systems.Depth"], RowWords.Count(queue, queue.Depth))],

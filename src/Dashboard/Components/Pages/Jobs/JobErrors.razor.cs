@@ -44,6 +44,10 @@ public partial class JobErrors
     [Parameter]
     public IReadOnlyList<string>? Supported { get; set; }
 
+    /// <summary>The expected errors of the queue's override.</summary>
+    [Parameter]
+    public IReadOnlyList<string>? Expected { get; set; }
+
     /// <summary>Withholds new groups, which would move the list below.</summary>
     [Parameter]
     public bool KeepsHeight { get; set; }

@@ -10,6 +10,7 @@ public partial class JobQueueDetail
     private readonly JobCharts _charts = new();
     private IReadOnlyList<(string Metric, IReadOnlyList<Series> Lines)> _drawn = [];
     private IReadOnlyList<string>? _bulkActions;
+    private IReadOnlyList<string>? _expected;
     private SystemView? _system;
     private Task? _seeding;
 
@@ -106,9 +107,12 @@ public partial class JobQueueDetail
 
     /// <summary>The preview names whatever else prevents the removal.</summary>
     private static bool LooksUnused(JobQueueView jobs) =>
-        jobs.Workers is null or 0 && jobs.Ready == 0 && jobs.Actions.Contains(SystemActions.RemoveQueue);
+        jobs is { Workers: null or 0, Ready: 0, Reserved: null or 0 } && jobs.Actions.Contains(SystemActions.RemoveQueue);
 
     private static string PauseAction(JobQueueView jobs) => jobs.IsPaused == true ? SystemActions.ResumeQueue : SystemActions.PauseQueue;
+
+    private void NoteExpected(IReadOnlyList<AlertOverrideView> overrides) =>
+        _expected = overrides.FirstOrDefault(each => each.Rule == ProblemKinds.JobsFailed)?.ExpectedErrors;
 
     private async Task SeedAsync(QuorateClient client)
     {

@@ -94,7 +94,7 @@ public partial class ReplicationPage
             return growing;
         }
 
-        if (shown is SystemLag { Trend.EmptyInSeconds: not null } recovering)
+        if (shown is SystemLag { Trend.EmptyInSeconds: not null } recovering && !LagWords.HasStillState(recovering))
         {
             return Text["Trend.Recovers", TrendWords.NameOf(recovering), TrendWords.Of(recovering, Text)];
         }
