@@ -19,8 +19,10 @@ public class OverrideProposalTests
     [InlineData(JobsBehind, 200, null, null, 300)]
     [InlineData(QueueFull, 20, 95.0, 100.0, null)]
     [InlineData(QueueFull, 20, 100.0, null, 30)]
-    [InlineData(JobsUnattended, 200_000, null, 100.0, null)]
-    [InlineData(NodeAway, 200_000, null, null, null)]
+    [InlineData(ReaderStuck, 86_400, null, null, 129_600)]
+    [InlineData(ReaderStuck, 604_800, null, null, 950_400)]
+    [InlineData(JobsUnattended, 3_000_000, null, 100.0, null)]
+    [InlineData(NodeAway, 3_000_000, null, null, null)]
     public void Proposal_IsAboveWhatWasSeen(string kind, int lasted, double? highest, double? threshold, int? seconds)
     {
         var end = Now.AddHours(-1);

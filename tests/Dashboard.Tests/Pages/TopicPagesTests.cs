@@ -7,7 +7,7 @@ using static Quorate.Dashboard.Tests.Fakes.KafkaExamples;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
-public class TopicPagesTests : ConsoleContext
+public partial class TopicPagesTests : ConsoleContext
 {
     private const string TopicAddress = "/queues/topic?system=events&topic=orders";
     private const string GroupAddress = "/replication/group?system=events&group=billing";
