@@ -141,7 +141,7 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
             {
                 IsViewed = isViewed,
                 CanPoll = each.HasPoll,
-                Settings = () => RuleSettings.Of(_round.Service<ActiveRules>().Read(), each.Name),
+                Settings = () => RuleSettings.Of(RuleBook.Read(_round.Cluster.Cluster), each.Name),
             });
         foreach (var (name, poller) in former)
         {

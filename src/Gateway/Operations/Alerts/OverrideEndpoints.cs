@@ -36,7 +36,12 @@ internal static class OverrideEndpoints
             new ProblemResult(AlertNotFound, $"There is no rule '{name.Value}'.") { Field = "name" });
         RequireScope(rule, match.Value, subject.Value);
         RequireValues(rule, request);
-        var expected = ExpectedErrorsOf(rule, subject.Value, request.ExpectedErrors, context);
+        var expected = ExpectedErrorsOf(rule, subject.Value, request.ExpectedErrors);
+        if (expected is not null && OmittedSettings.IsSent(context, "expectedErrors"))
+        {
+            ExpectedErrorAccess.Require(subject.Value, context);
+        }
+
         var others = rule.Overrides.Where(each => each.Match != match.Value || each.Subject != subject.Value).ToList();
         if (others.Count >= OverrideScope.MaxPerRule && others.Count == rule.Overrides.Count)
         {
@@ -112,8 +117,7 @@ internal static class OverrideEndpoints
         }
     }
 
-    private static IReadOnlyList<string>? ExpectedErrorsOf(
-        HealthRule rule, string subject, IReadOnlyList<string>? errors, HttpContext context)
+    private static IReadOnlyList<string>? ExpectedErrorsOf(HealthRule rule, string subject, IReadOnlyList<string>? errors)
     {
         const string Field = "expectedErrors";
         if (errors is null or [])
@@ -132,7 +136,6 @@ internal static class OverrideEndpoints
             Names.RequireText(Field, error, 4 * ErrorPattern.MaxTitle);
         }
 
-        ExpectedErrorAccess.Require(subject, context);
         return errors;
     }
 

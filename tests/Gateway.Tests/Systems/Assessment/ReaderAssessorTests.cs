@@ -188,7 +188,7 @@ public sealed class ReaderAssessorTests
             var first = SystemAssessor.Assess(memory, reading, new()).Assessment.Readers[0];
             (memory, var again) = SystemAssessor.Assess(memory, reading, new());
 
-            Assert.Equal(first with { Parts = parts }, again.Readers[0] with { Parts = parts });
+            Assert.Equivalent(first, again.Readers[0], strict: true);
         }
     }
 

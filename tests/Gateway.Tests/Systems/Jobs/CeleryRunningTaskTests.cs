@@ -12,7 +12,7 @@ public sealed class CeleryRunningTaskTests(GuardedFixture gateways)
         await using var redis = await RedisServer.StartAsync();
         await using var app = new CeleryApp(redis.Port, new { result_backend = $"redis://{redis.Address}/1", result_extended = true });
         app.Driver.IsHolding = true;
-        await app.StartAsync("w", CeleryApp.Prefork);
+        await app.StartAsync("w", CeleryApp.Prefork, "--concurrency=2");
         var reporting = await app.SendAsync("hold progress");
         var retried = await app.SendAsync("hold retry", CeleryApp.Retried);
         await using var celery = await AddAsync(gateways, redis, "&results=1");

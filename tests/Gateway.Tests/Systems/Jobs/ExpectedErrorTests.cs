@@ -57,6 +57,11 @@ public sealed class ExpectedErrorTests(GuardedFixture gateways)
 
         Assert.Equal((null, PayloadPolicies.Granted), (listed.ExpectedErrors, listed.PayloadsHidden));
         Assert.StartsWith("'expectedErrors' would reveal payloads", refusal.Message);
+
+        var delayed = await manager.PutAlertOverrideAsync(JobsFailed, Prefix, prefix, new(ForMs: 60_000));
+        var stored = (await gateways.Admin.ListAlertRulesAsync()).Items.SelectMany(rule => rule.Overrides ?? []);
+        Assert.Null(delayed.Override.ExpectedErrors);
+        Assert.Equal(Expecting.ExpectedErrors, stored.Single(each => each.Subject == prefix).ExpectedErrors);
         await gateways.Admin.DeleteAlertOverrideAsync(JobsFailed, Prefix, prefix);
     }
 }

@@ -19,6 +19,7 @@ public sealed class JobEvidenceTests
     public async Task Retry_ThatASampleLoses_StaysUntilItHasEnded()
     {
         await using var library = await PolledLibrary.StartAsync(JobLibraries.BullMq);
+        await library.Redis.SayAsync("ACL SETUSER " + await UserOfAsync(library.Redis) + " +client|list");
         await using var app = new ScriptedJobDriver(BullMq6, library.Redis.Port);
         app.IsBroken = true;
         await app.StartWorkerAsync();

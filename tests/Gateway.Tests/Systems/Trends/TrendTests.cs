@@ -176,7 +176,7 @@ public class TrendTests
     [Fact]
     public void TopicWithADormantGroup_FollowsItsOtherGroups()
     {
-        Poll(120, 5, () =>
+        Poll(420, 5, () =>
         [
             Log(20 * _second),
             Group("old", Stopped, new PartitionObservation(0, 0, 20 * _second)),
@@ -187,7 +187,7 @@ public class TrendTests
         var active = LogBacklog.OfActive(Queue, [_picture.Readers["/billing/q"].Assessment]);
 
         Assert.Equal(new(0, null, 20, 20), active.Trend);
-        Assert.Equal((0, 2400), (active.Waiting, active.Backlog));
+        Assert.Equal((0, 8400), (active.Waiting, active.Backlog));
     }
 
     [Fact]
@@ -307,7 +307,7 @@ public class TrendTests
     [InlineData(8000)]
     public void OffsetReset_IsNotConsumption(long offset)
     {
-        Topic(60, _ => 9000, _ => 500, Stopped);
+        Topic(400, _ => 9000, _ => 500, Stopped);
         Topic(10, _ => 9000, _ => offset, Stopped);
 
         Assert.Equal(new(null, null, 0, 0), Trend);

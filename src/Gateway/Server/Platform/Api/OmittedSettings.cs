@@ -38,10 +38,16 @@ internal sealed class OmittedSettings(OmittedSettings.Reader read, RequestDelega
 
     public static long? RevisionIn(HttpContext context) => context.Features.Get<StoredDefinition>()?.Revision;
 
+    /// <summary>Whether the caller sent the member. Otherwise its value is the stored one.</summary>
+    public static bool IsSent(HttpContext context, string member) =>
+        context.Features.GetRequiredFeature<JsonProperty[]>()
+            .Any(each => NameOf(each).Equals(member, StringComparison.OrdinalIgnoreCase));
+
     public async Task InvokeAsync(HttpContext context)
     {
         await RequestDigest.NoteAsync(context);
         var given = await ReadBodyAsync(context);
+        context.Features.Set(given);
         var services = context.RequestServices;
         var cluster = Cluster?.Invoke(services) ?? services.GetRequiredService<ClusterClient>();
         var warnings = context.Response.Headers.Warning;

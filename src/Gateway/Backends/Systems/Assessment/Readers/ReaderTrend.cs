@@ -72,10 +72,12 @@ internal static class ReaderTrend
         return readAt == context.Now && context.Source?.AppendedAt > readAt ? context.Source.AppendedAt.Value : readAt;
     }
 
-    /// <summary>Until a reader has advanced, or if its patience was raised, any part of the patience can be its pause.</summary>
+    /// <summary>A reader that has not advanced yet, or that uses a raised patience, may be in a pause of any allowed length.</summary>
     private static double UsualPauseOf(ReaderMemory memory, ReaderContext context)
     {
-        if (context.Patience > ObjectSettings.DefaultPatience)
+        var isAdvancing = context.Now - memory.MovedAt < Pauses.Long;
+        var hasPaused = memory.Parts.Any(part => part.Pauses.Longest >= Pauses.Long);
+        if (context.Patience > ObjectSettings.DefaultPatience && (hasPaused || !isAdvancing))
         {
             return context.Patience.TotalSeconds;
         }
