@@ -949,8 +949,8 @@ export interface SystemConflict {
   lastState?: string | null;
   /** Why the object rejects writes, which makes the row critical; otherwise absent. */
   rejectsWrites?: string | null;
-  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
-  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "open_transaction" | "never_committed" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_unnamed`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
   caveats?: Array<string> | null;
   claims: Array<string>;
   /** The id of a document conflict; absent for attached systems. */
@@ -996,7 +996,7 @@ export interface SystemPosition {
   openTransactionAt?: number | null;
   /** An upper bound of the records that were deleted before the reader read them; absent if there are none. */
   lost?: number | null;
-  /** Why the position is uncertain; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  /** Why the position is uncertain; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_unnamed`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
   caveat?: string | null;
   /** Whether only some unread records were counted, so that the true position is further behind. */
   isCountCapped?: boolean;
@@ -1184,8 +1184,8 @@ export interface SystemLag {
   lastState?: string | null;
   /** Why the object rejects writes, which makes the row critical; otherwise absent. */
   rejectsWrites?: string | null;
-  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
-  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "open_transaction" | "never_committed" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_unnamed`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
   caveats?: Array<string> | null;
   /** The source that the group or replica reads from. */
   reads: string;
@@ -1209,6 +1209,10 @@ export interface SystemLag {
   readAt?: string | null;
   /** When the group or replica last read from its source; absent if it is unknown. */
   lastReadAt?: string | null;
+  /** When this gateway last saw a commit or another advance of the reader; absent if it has seen none. */
+  advancedAt?: string | null;
+  /** Since when a partition with unread records has not been seen to advance; absent without unread records. */
+  stillSince?: string | null;
   /** The number of entries that were delivered but not acknowledged; absent if the system does not track them. */
   pending?: number | null;
   /** The number of registered consumers, including idle ones; absent if it is unknown. */
@@ -1295,8 +1299,8 @@ export interface SystemLeader {
   lastState?: string | null;
   /** Why the object rejects writes, which makes the row critical; otherwise absent. */
   rejectsWrites?: string | null;
-  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
-  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "open_transaction" | "never_committed" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_unnamed`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
   caveats?: Array<string> | null;
   leader: string | null;
   /** The in-sync replicas, including the leader. */
@@ -1430,8 +1434,8 @@ export interface SystemLock {
   lastState?: string | null;
   /** Why the object rejects writes, which makes the row critical; otherwise absent. */
   rejectsWrites?: string | null;
-  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
-  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "open_transaction" | "never_committed" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_unnamed`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
   caveats?: Array<string> | null;
   holders: Array<string>;
   /** The number of waiters; null if this type of lock does not expose it. */
@@ -1503,8 +1507,8 @@ export interface SystemMember {
   lastState?: string | null;
   /** Why the object rejects writes, which makes the row critical; otherwise absent. */
   rejectsWrites?: string | null;
-  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
-  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "open_transaction" | "never_committed" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_unnamed`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
   caveats?: Array<string> | null;
   address: string;
   /** The member's shard, or what it leads. */
@@ -1657,6 +1661,8 @@ export interface JobQueueView {
   throttledUntil?: string | null;
   /** The jobs that may run concurrently on all workers. Absent unless the queue has a global concurrency of BullMQ. */
   globalConcurrency?: number | null;
+  /** What the workers visibly make progress on while jobs wait: `long_jobs` or `urgent_queue`. Otherwise absent. */
+  workersBusyWith?: string | null;
   /** The states whose jobs can be listed. */
   states: Array<string>;
   /** The actions that the queue supports; empty if it is read-only. The connection string must also allow them. */
@@ -1701,8 +1707,8 @@ export interface SystemQueue {
   lastState?: string | null;
   /** Why the object rejects writes, which makes the row critical; otherwise absent. */
   rejectsWrites?: string | null;
-  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "no_response" | "rate_limited" | null;
-  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
+  cause?: "out_of_memory" | "save_failed" | "too_few_replicas" | "read_only" | "cluster_down" | "loading" | "busy" | "paused" | "too_many_clients" | "no_space" | "evictions" | "no_leader" | "records_lost" | "open_transaction" | "never_committed" | "no_response" | "rate_limited" | null;
+  /** Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are `no_commit`, `not_assigned`, `commit_beyond_end`, `may_be_marker`, `may_be_trimmed`, `reported_by_primary`, `no_response`, `unsupported_group`, `counting`, `workers_unknown`, `workers_unnamed`, `workers_silent`, `scanning_results`, `no_results`, `results_not_json`, `results_not_extended`, `no_task_events`, `queue_not_recorded`, `failures_capped`, `failures_omitted`, `results_polled`, `read_denied`, `no_group`, `min_in_sync_unknown`. */
   caveats?: Array<string> | null;
   /** The messages that a new consumer could read now; null if unknown. Delayed messages and those in flight do not count. A topic or stream keeps the messages that its groups have consumed. */
   depth: number | null;
