@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Backends.Redis.Jobs.Rq;
 /// </summary>
 internal sealed class RqInspector : IJobInspector
 {
+    /// <summary>RQ's own workers have one execution at a time. A custom worker can have more.</summary>
+    private const int ExecutionsPerWorker = 100;
+
     private static readonly string[] Worker = ["hostname", "queues", "state", "birth", "last_heartbeat", "death", "current_job"];
     private static readonly string[] Linked = ["origin", "status", "started_at"];
 
@@ -52,21 +55,45 @@ internal sealed class RqInspector : IJobInspector
         var alive = (await any.Store.ReadEachAsync(keys, key => [JobFields.Command(key, Worker)]))
             .Select(each => (Key: each.Item, Fields: new JobFields(Worker, each.Replies[0])))
             .Where(each => each.Fields["queues"] is not null && each.Fields["death"] is null).ToList();
-        var jobs = (await LinksAsync(any, alive.Select(each => each.Fields["current_job"]).OfType<string>().Distinct()))
-            .ToLookup(job => job.Id);
+        var executing = await ExecutingAsync(any, alive.Select(each => each.Key), workers);
+        var running = alive.ToDictionary(
+            each => each.Key,
+            each => each.Fields["current_job"] is { } current ? [current] : executing[each.Key].Distinct().ToList());
+        var jobs = (await LinksAsync(any, running.Values.SelectMany(ids => ids).Distinct())).ToLookup(job => job.Id);
         foreach (var (key, fields) in alive)
         {
             var id = JobData.After(key, any.Layout.Base + "worker:") ?? key;
-            var state = WorkerList.StateOf(fields["state"] == "suspended", fields["current_job"] is not null);
+            var state = WorkerList.StateOf(fields["state"] == "suspended", running[key].Count > 0);
             var served = fields["queues"]!.Split(',').Distinct().Select(queue => any.RowOf(queue));
             workers.Items.Add(new(JobLibraries.Rq, id, fields["hostname"] ?? "", state, [.. served])
             {
-                Concurrency = 1,
+                Concurrency = running[key].Count > 1 ? null : 1,
                 StartedAt = fields.Time("birth"),
                 HeartbeatAt = fields.Time("last_heartbeat"),
-                Jobs = [.. jobs[fields["current_job"] ?? ""]],
+                Jobs = [.. running[key].SelectMany(job => jobs[job])],
             });
         }
+    }
+
+    /// <summary>Version 3 has replaced <c>current_job</c> with a set of <c>job:execution</c> for each worker.</summary>
+    /// <returns>The ids of the jobs, by the key of their worker.</returns>
+    private static async Task<ILookup<string, string>> ExecutingAsync(
+        JobQueue any, IEnumerable<string> keys, WorkerList workers)
+    {
+        var sets = await any.Store.ReadEachAsync(
+            keys, key => [["SRANDMEMBER", key + ":executions", ExecutionsPerWorker + 1]]);
+        var all = sets.SelectMany(each => JobData.Strings(each.Replies[0]), (each, name) => (Worker: each.Item, Name: name))
+            .Where(execution => execution.Name.Contains(':')).ToList();
+        if (all.Count > WorkerList.MaxJobs || sets.Exists(each => each.Replies[0].Length > ExecutionsPerWorker))
+        {
+            workers.AddGap($"Only {Math.Min(all.Count, WorkerList.MaxJobs)} active jobs are listed.");
+        }
+
+        // The member of an execution that has expired stays in the set.
+        var found = await any.Store.ReadEachAsync(
+            all.Take(WorkerList.MaxJobs), execution => [["EXISTS", $"{any.Layout.Base}execution:{execution.Name}"]]);
+        return found.Where(each => (long?)each.Replies[0] == 1).Select(each => each.Item)
+            .ToLookup(execution => execution.Worker, execution => execution.Name[..execution.Name.LastIndexOf(':')]);
     }
 
     private static async Task AddResultsAsync(JobQueue queue, Job job, JobRecords records)
@@ -77,10 +104,15 @@ internal sealed class RqInspector : IJobInspector
         foreach (var entry in newest)
         {
             var fields = RedisServers.Fields(entry[1]);
-            if (JobData.Inflate(JobData.FromBase64(fields.GetValueOrDefault("exc_string"))) is { } trace)
+            var at = JobData.TimeOf($"{entry[0]}".Split('-')[0]);
+            if (RqJob.ErrorOfType(fields.GetValueOrDefault("type")) is { } error)
+            {
+                records.Attempts.Insert(0, new(at, error, null));
+            }
+            else if (JobData.Inflate(JobData.FromBase64(fields.GetValueOrDefault("exc_string"))) is { } trace)
             {
                 var text = Encoding.UTF8.GetString(trace);
-                records.Attempts.Insert(0, new(JobData.TimeOf($"{entry[0]}".Split('-')[0]), RqJob.ErrorOf(text), text));
+                records.Attempts.Insert(0, new(at, RqJob.ErrorOf(text), text));
             }
             else if (entry == newest[0] && job.State == JobStates.Completed)
             {

@@ -7,6 +7,11 @@ namespace Quorate.Gateway.Backends.Redis.Jobs.Rq;
 /// <summary>The hash of an RQ job. Its data is a compressed pickle, which is only decompressed. Since 1.12, its errors are in a stream of results.</summary>
 internal static class RqJob
 {
+    private const string RateLimited = "rate_limited";
+
+    /// <summary>The type of the result of a job that has returned <c>Retry</c> too often.</summary>
+    private const string MaxRetriesExceeded = "5";
+
     private static readonly string[] Times =
     [
         "created_at", "enqueued_at", "started_at", "ended_at", "origin", "status", "retries_left", "repeats_left",
@@ -14,17 +19,20 @@ internal static class RqJob
     ];
 
     private static readonly string[] Brief =
-        [.. Times, "description", "exc_info", "worker_name", "dependency_ids"];
+        [.. Times, "description", "exc_info", "worker_name", "dependency_ids", "rate_limit_key"];
 
     private static readonly string[] Options =
-        ["timeout", "ttl", "result_ttl", "failure_ttl", "retry_intervals", "repeats_left", "repeat_intervals", "group_id"];
+    [
+        "timeout", "ttl", "result_ttl", "failure_ttl", "retry_intervals", "repeats_left", "repeat_intervals",
+        "group_id", "rate_limit_concurrency",
+    ];
 
     /// <summary>By <see cref="JobDepth"/>.</summary>
     private static readonly string[][] Fields = [Times, Brief, [.. Brief, "data"], [.. Brief.Union(Options), "data"]];
 
     public static string? StateOf(string? status) => status switch
     {
-        "queued" => JobStates.Ready,
+        "queued" or RateLimited or "ready_to_enqueue" => JobStates.Ready,
         "scheduled" => JobStates.Delayed,
         "deferred" => JobStates.Blocked,
         "started" => JobStates.Active,
@@ -51,7 +59,12 @@ internal static class RqJob
         {
             var fields = new JobFields(names, each.Replies[0]) { Cuts = each.Item.Cuts };
             var job = JobOf(each.Item, fields, each.Replies.ElementAtOrDefault(2), depth);
-            if (fields["origin"] is { } origin && origin != QueueOf(prefix, each.Item.Set))
+            if (each.Item.Set.IsShared)
+            {
+                // A limiter drops an entry whose job has another status.
+                job = job with { Queue = fields["status"] == RateLimited ? fields["origin"] : null };
+            }
+            else if (fields["origin"] is { } origin && origin != QueueOf(prefix, each.Item.Set))
             {
                 return WithoutContent(job);
             }
@@ -60,6 +73,10 @@ internal static class RqJob
             return dependents > 0 ? job with { Ties = $"{dependents}" } : job;
         });
     }
+
+    /// <summary>The error of a result that is a failure without an exception, and so has no traceback.</summary>
+    public static string? ErrorOfType(string? type) =>
+        type == MaxRetriesExceeded ? "The job returned Retry, but has no retries left." : null;
 
     private static IEnumerable<object[]> CommandsOf(string prefix, JobEntry entry, JobDepth depth)
     {
@@ -94,7 +111,7 @@ internal static class RqJob
     private static bool HasError(JobEntry entry, JobDepth depth) =>
         depth != JobDepth.Times && entry.Set.State is JobStates.Failed or JobStates.Delayed;
 
-    /// <summary>In version 2, the entry of an active job ends with the 32 digits of its execution.</summary>
+    /// <summary>Since version 2, the entry of an active job ends with the 32 digits of its execution.</summary>
     private static string IdOf(JobEntry entry) =>
         entry.Set.State == JobStates.Active && entry.Text.Split(':') is [var id, { Length: 32 }] ? id : entry.Text;
 
@@ -105,13 +122,17 @@ internal static class RqJob
             return Job.Missing(entry, IdOf(entry)) with { IsUnknown = job.IsWrongType };
         }
 
-        var result = RedisServers.Items(results) is [var last] ? RedisServers.Fields(last[1]).GetValueOrDefault("exc_string") : null;
-        var bytes = JobData.Inflate(job.Bytes("exc_info")) ?? JobData.Inflate(JobData.FromBase64(result));
+        var result = RedisServers.Items(results) is [var last] ? RedisServers.Fields(last[1]) : null;
+        var bytes = JobData.Inflate(job.Bytes("exc_info"))
+            ?? JobData.Inflate(JobData.FromBase64(result?.GetValueOrDefault("exc_string")));
         var trace = bytes is null ? null : Encoding.UTF8.GetString(bytes);
 
         // RQ leaves an entry in these registries when its id is enqueued again. Workers and the scheduler follow the other sets.
         var isRegistry = entry.Set.State is JobStates.Failed or JobStates.Completed or JobStates.Blocked;
         var state = StateOf(job["status"]);
+
+        // A job that is not in the list yet has no time of enqueuing, or that of an earlier attempt.
+        var isHeld = entry.Set is { State: JobStates.Ready, Kind: JobSetKind.SortedSet };
         return new(entry, IdOf(entry))
         {
             Failing = FailingOf(IdOf(entry), job, state),
@@ -123,15 +144,16 @@ internal static class RqJob
             Options = job.Select(Options.Contains),
             CurrentState = isRegistry && state != entry.Set.State ? state : null,
             CreatedAt = job.Time("created_at"),
-            ReadyAt = job.Time("enqueued_at"),
+            ReadyAt = isHeld ? JobData.TimeOf(entry.Number) : job.Time("enqueued_at"),
             RunAt = JobData.TimeOf(entry.Number),
             StartedAt = job.Time("started_at"),
             FinishedAt = job.Time("ended_at"),
-            Error = trace is null ? null : ErrorOf(trace),
+            Error = string.IsNullOrEmpty(trace) ? ErrorOfType(result?.GetValueOrDefault("type")) : ErrorOf(trace),
             StackTrace = depth == JobDepth.Full ? trace : null,
             Details =
             [
-                ("call", job["description"]), ("worker", job["worker_name"]), ("retriesLeft", job["retries_left"]), ("dependsOn", job["dependency_ids"]),
+                ("call", job["description"]), ("worker", job["worker_name"]), ("retriesLeft", job["retries_left"]),
+                ("dependsOn", job["dependency_ids"]), ("rateLimit", job["rate_limit_key"]),
             ],
             Hint = $"{job["created_at"]} {job["status"]}",
         };

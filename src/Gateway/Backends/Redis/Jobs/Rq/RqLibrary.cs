@@ -10,6 +10,7 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
     private const string Deferred = "deferred:";
 
     private volatile Installation? _known;
+    private volatile RqLimiters _limiters = RqLimiters.None;
 
     /// <summary>RQ registers a queue when its first job becomes ready. Until then, only a request by name finds it.</summary>
     private string[] _unregistered = [];
@@ -19,6 +20,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
     public string Title => "RQ";
 
     public IEnumerable<string> Registries => [prefix + "queues", prefix + "workers"];
+
+    public IReadOnlyList<JobSet> SharedSets => _limiters.Listed;
 
     public bool HasIds => true;
 
@@ -51,6 +54,7 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
             .Except(queues);
         var sizes = await store.ReadEachAsync(candidates, queue => [["ZCARD", prefix + Deferred + queue]]);
         _unregistered = [.. sizes.Where(each => (long?)each.Replies[0] > 0).Select(each => each.Item)];
+        _limiters = await _limiters.ReadAgainAsync(store, prefix);
         _known = new(served, version ?? _known?.Version, isSuspended);
         return [.. queues, .. _unregistered];
     }
@@ -60,7 +64,12 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
     public JobLayout LayoutOf(string queue) => new(
         prefix + queue, queue, prefix,
         [
+            // The deletion of a queued job moves a held one to the list. A bulk deletion must therefore begin here.
+            .. SharedSets,
             new(JobStates.Ready, $"{prefix}queue:{queue}", JobSetKind.List),
+
+            // Version 3 keeps a dependent here until it is enqueued. After a crash, that waits for a worker's cleanup.
+            new(JobStates.Ready, $"{prefix}ready:{queue}", JobSetKind.SortedSet),
             new(JobStates.Delayed, $"{prefix}scheduled:{queue}", JobSetKind.SortedSet) { HasDueTimes = true },
             new(JobStates.Blocked, prefix + Deferred + queue, JobSetKind.SortedSet),
             new(JobStates.Active, $"{prefix}wip:{queue}", JobSetKind.SortedSet),
@@ -73,9 +82,11 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
         IsPaused = _known.IsSuspended,
         Version = _known.Version,
         ReadOnlyReason = WhyReadOnly(_known.Version),
-        ConsequenceOf = action => action != SystemActions.DeleteJobs ? null
-            : "RQ stops recording a dependent once it is enqueued. Such a job runs without the result of a deleted job.",
+        ConsequenceOf = action => action == SystemActions.DeleteJobs ? ConsequenceOfDeletion(queue) : null,
     };
+
+    public Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
+        Task.FromResult(queues.ConvertAll(queue => _limiters.AddTo(queue, now)));
 
     public bool Owns(string key) => _known is not null && key.StartsWith(prefix, StringComparison.Ordinal);
 
@@ -120,7 +131,20 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
     public StackExchange.Redis.RedisValue DataOf(Job job) =>
         store.Time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
 
-    private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 1, 2);
+    private string ConsequenceOfDeletion(string queue)
+    {
+        const string Dependents =
+            "RQ stops recording a dependent once it is enqueued. Such a job runs without the result of a deleted job.";
+        if (_limiters.UnlistedJobsOf(queue) == 0)
+        {
+            return Dependents;
+        }
+
+        return $"{Dependents} The gateway lists the jobs that wait behind {RqLimiters.MaxListed} rate limits. "
+            + "Those behind further limits stay.";
+    }
+
+    private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 1, 3);
 
     private sealed record Installation(ServedQueues Served, string? Version, bool IsSuspended);
 }
