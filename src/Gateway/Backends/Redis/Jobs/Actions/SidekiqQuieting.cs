@@ -1,5 +1,6 @@
 using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Redis.Jobs.Inspecting;
+using Quorate.Gateway.Backends.Redis.Jobs.Sidekiq;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Backends.Redis.Jobs.Actions;
@@ -88,7 +89,7 @@ internal sealed class SidekiqQuieting(JobQueue queue, string identity, JobWriter
         var fields = new JobFields(Fields, replies[0]);
         var signals = JobData.Strings(replies[1]);
         var info = JobData.Json(fields.Bytes("info"));
-        var rows = info.Member("queues").Elements().Select(name => queue.RowOf(name.AsText())).OfType<string>();
+        var rows = SidekiqLibrary.QueuesIn(info).Select(name => queue.RowOf(name)).OfType<string>();
         return new(id, [.. rows.Distinct()])
         {
             IsQuiet = fields["quiet"] is "true" or "1" || signals.Any(signal => signal is "TSTP" or "TERM"),

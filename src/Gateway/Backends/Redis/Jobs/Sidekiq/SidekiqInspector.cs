@@ -35,7 +35,7 @@ internal sealed class SidekiqInspector : IJobInspector
             // The hash of a process that has died expires.
             var fields = new JobFields(Process, answers[0]);
             var info = JobData.Json(fields.Bytes("info"));
-            var served = info.Member("queues").Elements().Select(queue => any.RowOf(queue.AsText())).OfType<string>().Distinct();
+            var served = SidekiqLibrary.QueuesIn(info).Select(queue => any.RowOf(queue)).OfType<string>().Distinct();
             var state = WorkerList.StateOf(fields["quiet"] is "true" or "1", fields.Number("busy") > 0 || byProcess.Contains(id));
             workers.Items.Add(new(JobLibraries.Sidekiq, id, info.TextOf("hostname") ?? id.Split(':')[0], state, [.. served])
             {

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Text;
 using Quorate.Gateway.Backends.Redis.Jobs.Actions;
 using Quorate.Gateway.Backends.Redis.Jobs.Browsing;
 using Quorate.Gateway.Backends.Redis.Jobs.Editing;
@@ -151,8 +153,31 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
     public RedisValue DataOf(Job job) => SidekiqJob.Enqueued(job.Entry, store.Time.GetUtcNow());
 
-    private static ServedQueues QueuesOf(IEnumerable<JsonElement> processes) =>
-        new(processes.Select(info => info.Member("queues").Elements().Select(queue => queue.AsText()).OfType<string>()));
+    /// <summary>The queues in the <c>info</c> of a process. Version 9 is to list them only in its capsules.</summary>
+    public static IEnumerable<string> QueuesIn(JsonElement info)
+    {
+        var listed = info.Member("queues").Elements().Select(queue => queue.AsText()).OfType<string>();
+        var weights = MembersOf(info.Member("capsules")).SelectMany(capsule => MembersOf(capsule.Value.Member("weights")));
+        return listed.Union(weights.Select(NameOf));
+
+        static JsonProperty[] MembersOf(JsonElement value) =>
+            value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject()] : [];
+    }
+
+    private static string NameOf(JsonProperty member)
+    {
+        try
+        {
+            return member.Name;
+        }
+        catch (InvalidOperationException)
+        {
+            // The name has invalid UTF-8, or half of a surrogate pair.
+            return Encoding.UTF8.GetString(JsonMarshal.GetRawUtf8PropertyName(member));
+        }
+    }
+
+    private static ServedQueues QueuesOf(IEnumerable<JsonElement> processes) => new(processes.Select(QueuesIn));
 
     /// <summary>The statistics, and the running jobs of a process.</summary>
     private static bool IsBookkeeping(string name) => name.StartsWith("stat:", StringComparison.Ordinal)
