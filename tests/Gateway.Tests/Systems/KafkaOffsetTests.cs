@@ -239,6 +239,23 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         Assert.Equal(1, stub.Commits[("streams", "orders", 0)]);
     }
 
+    [Theory]
+    [InlineData(ResetOffsets, "g", "orders")]
+    [InlineData(SystemActions.DeleteRecords, "orders", null)]
+    public async Task Time_WithoutAZone_IsRefused(string action, string target, string? topic)
+    {
+        using var stub = new StubKafka();
+        stub.Grant(DocumentedPermissions.Systems, "Monitor depth and lag", action);
+        stub.Create("orders");
+        stub.Commits[("g", "orders", 0)] = 0;
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{stub.Address}?allow={action}");
+
+        var refusal = await system.PreviewFailsAsync(
+            ErrorCodes.InvalidArgument, action, target, new(topic, "2026-05-01T12:00:00"));
+
+        Assert.Contains("must end with Z or a zone", refusal);
+    }
+
     private SystemActionRequest To(string to) => new(_topic, to);
 
     private async Task<string> CommitsAsync()

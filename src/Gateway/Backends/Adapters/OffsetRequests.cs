@@ -4,10 +4,20 @@ namespace Quorate.Gateway.Backends.Adapters;
 internal static class OffsetRequests
 {
     /// <returns>Null if the text is not a time.</returns>
-    public static DateTimeOffset? TimeOf(string to) =>
-        to.Contains('T') && DateTimeOffset.TryParse(to, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? time
-            : null;
+    /// <exception cref="InvalidArgumentException">The time has no zone.</exception>
+    public static DateTimeOffset? TimeOf(string to)
+    {
+        var culture = CultureInfo.InvariantCulture;
+        if (!to.Contains('T') || !DateTimeOffset.TryParse(to, culture, DateTimeStyles.AssumeUniversal, out var time))
+        {
+            return null;
+        }
+
+        // A wrong guess of the zone would skip, repeat or delete hours of records.
+        var hasZone = DateTime.Parse(to, culture, DateTimeStyles.AdjustToUniversal).Kind != DateTimeKind.Unspecified;
+        ActionRequests.Require(hasZone, "to", $"must end with Z or a zone such as +01:00, but is '{to}'");
+        return time;
+    }
 
     /// <summary>Refuses a reset whose <c>newGroup</c> contradicts the system. Otherwise a mistyped name would create a group.</summary>
     public static void RequireGroup(string group, SystemActionRequest request, bool hasOffsets)

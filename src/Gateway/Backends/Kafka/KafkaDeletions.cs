@@ -1,4 +1,3 @@
-using System.Globalization;
 using Confluent.Kafka.Admin;
 using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Kafka.Calls;
@@ -115,9 +114,6 @@ internal sealed class KafkaDeletions(
     {
         if (OffsetRequests.TimeOf(to) is { } time)
         {
-            // A wrong guess of the zone would delete hours of records.
-            var hasZone = DateTime.Parse(to, CultureInfo.InvariantCulture).Kind != DateTimeKind.Unspecified;
-            ActionRequests.Require(hasZone, "to", $"must end with Z or a zone such as +01:00, but is '{to}'");
             return await topics.OffsetsAtAsync(source, time, "to");
         }
 
