@@ -32,6 +32,22 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task Write_ThatTheBrokerFindsInvalid_NamesAMissingKey()
+    {
+        using var kafka = new StubKafka();
+        kafka.Create("prices").Accepts = 0;
+        kafka.Grant(DocumentedPermissions.Systems, "Monitor depth and lag", SystemActions.Publish);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}?allow=produce");
+        var record = new NewRecord(JsonSerializer.SerializeToElement("v"));
+
+        Assert.EndsWith("The record has no key, which a compacted topic requires.", await ErrorOfAsync(record));
+        Assert.DoesNotContain("key", await ErrorOfAsync(record with { Key = JsonSerializer.SerializeToElement("k") }));
+
+        async Task<string> ErrorOfAsync(NewRecord sent) =>
+            (await gateways.Admin.ProduceRecordsAsync(system.Name, "prices", [sent])).Results.Single().Error!;
+    }
+
+    [Fact]
     public async Task Write_WithoutThePermission_NamesIt_AndSucceedsOnceItIsGranted()
     {
         using var kafka = new StubKafka();

@@ -1,3 +1,4 @@
+using Confluent.Kafka;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Kafka.Worker;
@@ -25,8 +26,7 @@ internal sealed record ProduceBatch(string Topic, RawRecord[] Records) : KafkaCa
             await ResendAsync([.. partition]);
         }
 
-        return Array.ConvertAll(sent, each => !each.IsBatchError ? each.Result
-            : each.Result with { Error = $"{each.Result.Error!.TrimEnd('.')}. The cause can be another record of the same batch." });
+        return [.. sent.Zip(Records, ResultOf)];
 
         async Task ResendAsync(int[] rejected)
         {
@@ -62,6 +62,25 @@ internal sealed record ProduceBatch(string Topic, RawRecord[] Records) : KafkaCa
                 }
             }
         }
+    }
+
+    private static ProduceResult ResultOf(Delivery sent, RawRecord record)
+    {
+        List<string> hints = [];
+
+        // The broker names the reason, but the library reports only the code.
+        if (sent.Code == ErrorCode.InvalidRecord && record.Key is null)
+        {
+            hints.Add("The record has no key, which a compacted topic requires.");
+        }
+
+        if (sent.IsBatchError)
+        {
+            hints.Add("The cause can be another record of the same batch.");
+        }
+
+        var result = sent.Result;
+        return hints is [] ? result : result with { Error = $"{result.Error!.TrimEnd('.')}. {string.Join(' ', hints)}" };
     }
 
     private sealed class Producers(KafkaConnection kafka) : IDisposable
