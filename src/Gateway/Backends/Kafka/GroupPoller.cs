@@ -21,8 +21,14 @@ internal sealed record PolledGroup(string Name, KafkaGroup? Description, Diction
     /// <summary>Null until the offsets of its topics have been read. The same rows are repeated until its next poll.</summary>
     public ReaderObservation[]? Rows { get; set; }
 
+    /// <summary>
+    /// Whether the group has had commits, or has internal topics of Kafka Streams. The client library does not report
+    /// the type of a group, so nothing else tells a Streams group without commits from a share group.
+    /// </summary>
+    public bool UsesOffsets { get; init; }
+
     /// <summary>Whether the broker reports neither members nor commits, as for a share group.</summary>
-    public bool IsUnsupported => Description is { Members: null } && Commits.Count == 0;
+    public bool IsUnsupported => Description is { Members: null } && Commits.Count == 0 && !UsesOffsets;
 
     public IEnumerable<string> Topics => Commits.Keys.Select(partition => partition.Topic).Union(Description?.Topics ?? []);
 }
@@ -51,6 +57,9 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
     public DateTimeOffset? Since { get; private set; }
 
     private bool NeedsPartitions => kafka.IsOld || kafka.SimulatedGroups is not null;
+
+    /// <inheritdoc cref="PolledGroup.UsesOffsets"/>
+    public bool UsesOffsets(string group) => _known.GetValueOrDefault(group)?.UsesOffsets == true;
 
     /// <summary>When the current commits of a group were first seen, if they have changed while it had no members.</summary>
     public Dictionary<TopicPartition, DateTimeOffset> MovesOf(
@@ -98,6 +107,7 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
         // librdkafka aborts if a coordinator does not implement a request. A broker that can list groups can also describe them.
         _canDescribe |= listed is not null;
         var described = _canDescribe ? await DescribeAsync(reading, listed, commits.Keys) : [];
+        var internals = topics.Select(topic => topic.Topic).Where(KafkaTopics.IsOfStreams).ToList();
         foreach (var name in turn)
         {
             var before = _known.GetValueOrDefault(name) ?? new(name, null, []);
@@ -107,6 +117,8 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
                 {
                     Unmoved = [.. offsets.Where(it => before.Commits.GetValueOrDefault(it.Key, it.Value) == it.Value)],
                     MovedAt = MovesOf(name, offsets, reading.At),
+                    UsesOffsets = offsets.Count > 0 || before.UsesOffsets
+                        || (description is { Members: null } && OwnsStreamsTopic(name, names, internals)),
                 }
                 : before with { Rows = Array.ConvertAll(before.Rows ?? [], row => row.AsUnread()) };
         }
@@ -139,6 +151,10 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
             }
         }
     }
+
+    private static bool OwnsStreamsTopic(string group, List<string> groups, List<string> internals) => internals
+        .Where(topic => topic.StartsWith(group, StringComparison.Ordinal))
+        .Any(topic => StreamsApplications.OwnerOf(topic, groups) == group);
 
     /// <summary>A group whose coordinator does not respond would end the turn of all further groups.</summary>
     private bool CanBeRead(string group) =>

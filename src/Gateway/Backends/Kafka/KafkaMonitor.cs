@@ -60,7 +60,9 @@ internal sealed class KafkaMonitor(
         reading.GapIf(unknown > 0, SystemFacets.Queues, $"The offsets of {unknown} of {queues.Count} topics have not been read.");
         var unsupported = groups.All.Where(group => group.IsUnsupported).Select(group => $"'{group.Name}'").ToList();
         var names = string.Join(", ", unsupported.Take(NamedGroups)) + (unsupported.Count > NamedGroups ? $" and {unsupported.Count - NamedGroups} more" : "");
-        reading.GapIf(unsupported.Count > 0, SystemFacets.Lag, $"The lag of share groups and other unsupported group types cannot be read: {names}.");
+        reading.GapIf(
+            unsupported.Count > 0, SystemFacets.Lag,
+            $"The lag of share groups, and of Streams groups without offsets or internal topics, cannot be read: {names}.");
         reading.GapIf(
             reading.Gaps.Any(gap => gap.Request == SystemFacets.Lag) && queues.Exists(queue => queue.Counts.Depth > queue.Counts.Backlog),
             SystemFacets.Queues, "Backlogs may be larger, because the lag of some groups is unknown.");

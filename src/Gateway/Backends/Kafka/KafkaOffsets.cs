@@ -112,7 +112,7 @@ internal sealed class KafkaOffsets(
         var committed = await groups.CommitsAsync(group, null);
         if (doubts.Length > 0 && committed.Count == 0)
         {
-            throw Plan.Refuse($"The broker reports neither members nor offsets of '{group}', so the preview cannot show what is deleted.");
+            doubts = [RequireStreamsGroup(group), .. doubts];
         }
 
         await checks.RequireOnGroupAsync(group, AclOperation.Delete);
@@ -154,6 +154,21 @@ internal sealed class KafkaOffsets(
         }
 
         return wanted;
+    }
+
+    /// <summary>A share group also shows no offsets, but its deletion loses positions.</summary>
+    /// <returns>What the preview must say.</returns>
+    private string RequireStreamsGroup(string group)
+    {
+        if (!poller.UsesOffsets(group))
+        {
+            throw Plan.Refuse(
+                $"The broker reports neither members nor offsets of '{group}', so the preview cannot show what is deleted. "
+                + "Delete it with kafka-share-groups.sh or kafka-streams-groups.sh.");
+        }
+
+        return "The group has no offsets. Its internal topics or earlier offsets suggest a Kafka Streams group. "
+            + "If it is a share group instead, it loses its positions, and no undo restores them.";
     }
 
     private async Task<Plan> PlanUndoAsync(string group, SystemActionRequest request, TopicRanges source, OffsetHistory history)

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using Quorate.Gateway.Backends.Adapters;
 using Quorate.Gateway.Backends.Kafka.Calls;
@@ -20,7 +21,7 @@ internal sealed record TopicRanges(Dictionary<TopicPartition, OffsetRange> Range
 }
 
 /// <summary>Reads the metadata, offsets and records of topics.</summary>
-internal sealed class KafkaTopics(KafkaClient kafka)
+internal sealed partial class KafkaTopics(KafkaClient kafka)
 {
     public const int PartitionsPerRequest = 2000;
 
@@ -30,9 +31,7 @@ internal sealed class KafkaTopics(KafkaClient kafka)
     public static bool IsName(string topic) => topic.Length <= 249 && topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
 
     /// <summary>Whether the name is that of an internal topic of Kafka Streams.</summary>
-    public static bool IsOfStreams(string topic) =>
-        topic.EndsWith("-changelog", StringComparison.Ordinal)
-            || topic.EndsWith("-repartition", StringComparison.Ordinal);
+    public static bool IsOfStreams(string topic) => StreamsSuffix().IsMatch(topic);
 
     public static IEnumerable<TopicPartition> PartitionsOf(TopicMetadata topic) =>
         topic.Partitions.Select(each => each.PartitionId).Order().Select(id => new TopicPartition(topic.Topic, id));
@@ -123,6 +122,12 @@ internal sealed class KafkaTopics(KafkaClient kafka)
     public async Task<Fetched> FetchAsync(FetchRecords fetch) => fetch.Slices.Where(slice => slice.From < slice.End).ToList() is [_, ..] slices
         ? await kafka.AskAsync("Fetch", fetch with { Slices = slices })
         : new([], [], []);
+
+    /// <summary>A foreign-key join has two topics. Their names are generated unless the join has a name.</summary>
+    [GeneratedRegex(
+        "-(?:changelog|repartition|subscription-(?:registration|response)-topic"
+        + @"|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-[0-9]+-topic)\z")]
+    private static partial Regex StreamsSuffix();
 
     private async Task<Dictionary<TopicPartition, long>> OffsetsAsync(
         IReadOnlyList<TopicPartition> partitions, long at, IsolationLevel isolation = IsolationLevel.ReadUncommitted) =>

@@ -10,6 +10,10 @@ internal sealed class StreamsApplications(KafkaTopics topics, KafkaGroups groups
 {
     private const int MaxNamed = 20;
 
+    /// <summary>The topics of "shop-v2" also begin with "shop-", so the longest name counts.</summary>
+    public static string? OwnerOf(string topic, IEnumerable<string> groups) =>
+        groups.Where(group => topic.StartsWith($"{group}-", StringComparison.Ordinal)).MaxBy(group => group.Length);
+
     /// <param name="effect">What happens to an application that reads the topic.</param>
     /// <param name="found">The topic's groups, if the caller has read them.</param>
     public async Task<List<string>> OfReadersAsync(string topic, string effect, FoundGroups? found = null)
@@ -58,10 +62,6 @@ internal sealed class StreamsApplications(KafkaTopics topics, KafkaGroups groups
         var owner = OwnerOf(topic, await GroupsAsync()) is { } name ? $" '{name}'" : "";
         return [$"This is the name of an internal topic of Kafka Streams. Its application{owner} {effect}."];
     }
-
-    /// <summary>The topics of "shop-v2" also begin with "shop-", so the longest name counts.</summary>
-    private static string? OwnerOf(string topic, IEnumerable<string> groups) =>
-        groups.Where(group => topic.StartsWith($"{group}-", StringComparison.Ordinal)).MaxBy(group => group.Length);
 
     private async Task<IEnumerable<string>> GroupsAsync()
     {
