@@ -42,7 +42,8 @@ internal sealed class JudgedSystem(params AlertOverrideView[] overrides)
             _picture = _picture.After(reading, Tracker.Assess(reading));
             var systems = new SystemFacts(_picture) { Now = reading.At };
             var before = Firing;
-            var open = before.ConvertAll(problem => new AlertView(problem.Kind + problem.Subject, problem.Kind, AlertStates.Firing, problem, null));
+            var open = before.ConvertAll(
+                problem => new AlertView(problem.Kind + problem.Subject, problem.Kind, AlertStates.Firing, problem, null));
             _verdicts = _judge.Judge(new(reading.At, systems, new JobRules.Facts(systems)) { Rules = rules, Open = open }).Verdicts;
             var news = Firing.ExceptBy(before.Select(each => (each.Kind, each.Subject)), each => (each.Kind, each.Subject));
             Fired.AddRange(news.Select(problem => (second, problem)));

@@ -35,7 +35,8 @@ public sealed class StuckReaderTests
         (int From, int Until)[] hangs = [(300, 1140), (1170, 1590), (1710, 9999)];
 
         var system = new JudgedSystem().Play(0, 3000, poll, second =>
-            [Group(1, Part(0, hangs.Where(each => second > each.From && second < each.Until).Select(each => each.From).DefaultIfEmpty(second).First(), second + 1))]);
+            [Group(1, Part(0, hangs.Where(each => second > each.From && second < each.Until)
+                .Select(each => each.From).DefaultIfEmpty(second).First(), second + 1))]);
 
         Assert.Equal([600, 1470, 2010], system.Fired.Select(each => each.Second));
         Assert.All(system.Fired, each => Assert.Null(each.Problem.Evidence.Lag!.RegularPauseSeconds));
@@ -52,7 +53,8 @@ public sealed class StuckReaderTests
     {
         double[] rates = [5, 1, 0.25];
 
-        var system = new JudgedSystem().Play(0, 3600, poll, second => [Group(1, [.. rates.Select((rate, index) => Flushed(index, rate, second))])]);
+        var system = new JudgedSystem().Play(0, 3600, poll, second =>
+            [Group(1, [.. rates.Select((rate, index) => Flushed(index, rate, second))])]);
 
         Assert.Equal(stuck is null ? 0 : 1, system.Fired.Count);
         Assert.All(system.Fired, each => Assert.InRange(each.Second, 1200 + 300, 1200 + 360));

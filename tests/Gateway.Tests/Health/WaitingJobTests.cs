@@ -45,7 +45,8 @@ public sealed class WaitingJobTests
 
         Assert.InRange(Assert.Single(system.Fired).Second, within - 90, within);
 
-        object[] Observe(int second) => [Queue("mail", Jobs(ready: 1, active: 1)) with { ProgressedAt = Start.AddSeconds(Math.Min(second, hangsAt)) }];
+        object[] Observe(int second) =>
+            [Queue("mail", Jobs(ready: 1, active: 1)) with { ProgressedAt = Start.AddSeconds(Math.Min(second, hangsAt)) }];
     }
 
     [Theory]

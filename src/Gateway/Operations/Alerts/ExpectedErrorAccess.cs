@@ -23,6 +23,7 @@ internal static class ExpectedErrorAccess
     private static PayloadAccess Of(string subject, HttpContext context)
     {
         var parts = subject.Split('/', 2);
-        return PayloadAccess.OfStored(context, context.RequestServices, parts[0], parts.ElementAtOrDefault(1), PayloadPolicies.Default);
+        return PayloadAccess.OfStored(
+            context, context.RequestServices, parts[0], parts.ElementAtOrDefault(1), PayloadPolicies.Default);
     }
 }

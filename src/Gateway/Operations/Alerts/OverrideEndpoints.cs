@@ -24,8 +24,8 @@ internal static class OverrideEndpoints
 
     /// <summary>
     /// Creates or changes an override of a built-in rule: another threshold, another delay, expected errors, or off.
-    /// With the match <c>object</c>, the subject is that of an alert, or a consumer group without its topic. With <c>prefix</c>, it is
-    /// the beginning of such subjects. The response lists the alerts that the override ends.
+    /// With the match <c>object</c>, the subject is that of an alert, or a consumer group without its topic.
+    /// With <c>prefix</c>, it is the beginning of such subjects. The response lists the alerts that the override ends.
     /// </summary>
     private static async Task<Execute<AlertOverrideChange>> PutAlertOverride(
         SegmentName name, SegmentName match, SegmentName subject, PutAlertOverrideRequest request,
@@ -99,7 +99,8 @@ internal static class OverrideEndpoints
     }
 
     private static GatewayRecordPut PutOf(SegmentName name, SegmentName match, SegmentName subject, AlertOverrideView? value) =>
-        RuleOverrides.Stored.Put(RuleOverrides.KeyOf(name.Value, match.Value, subject.Value), value is null ? null : WrittenOverride.Of(value));
+        RuleOverrides.Stored.Put(
+            RuleOverrides.KeyOf(name.Value, match.Value, subject.Value), value is null ? null : WrittenOverride.Of(value));
 
     private static void RequireMatch(string match) =>
         Require("match", match is AlertOverrideMatches.OneObject or AlertOverrideMatches.Prefix, "must be object or prefix");

@@ -53,10 +53,11 @@ internal static class RuleEndpoints
         var rules = from rule in RuleBook.Read(cluster)
                     where rule.Kind != ProblemKinds.Custom || context.Rights().SeesProblem(rule.Kind, $"{rule.Name} {Threshold.Parse(rule.Expression)?.Measure}")
                     let visible = overrides[rule.Name].Where(each => context.Rights().SeesProblem(each.Rule, each.Subject)).ToList()
+                    let shown = visible.Count > 0 ? status.Of(rule, visible, context.Rights()) : null
                     select ViewOf(rule, sampler, origin, context) with
                     {
                         Revision = revisions.GetValueOrDefault(rule.Name),
-                        Overrides = visible.Count > 0 ? status.Of(rule, visible, context.Rights()).ConvertAll(each => ExpectedErrorAccess.Narrow(each, context)) : null,
+                        Overrides = shown?.ConvertAll(each => ExpectedErrorAccess.Narrow(each, context)),
                         HiddenOverrides = overrides[rule.Name].Count() - visible.Count,
                     };
         return TypedResults.Ok(new Page<AlertRuleView>([.. rules], null));

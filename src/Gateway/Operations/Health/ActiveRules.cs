@@ -14,7 +14,8 @@ internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)
 
     /// <summary>Most severe first.</summary>
     public List<HealthRule> Read() => !cluster.IsReplaying ? RuleBook.Read(cluster)
-        : RuleBook.Merge(_known.Value.Select(rule => RuleBook.Of(rule.Key, rule.Value)), _knownOverrides.Value.Select(each => each.ToView()));
+        : RuleBook.Merge(
+            _known.Value.Select(rule => RuleBook.Of(rule.Key, rule.Value)), _knownOverrides.Value.Select(each => each.ToView()));
 
     /// <summary>Stores the current rules for the next replay.</summary>
     public void Cache()

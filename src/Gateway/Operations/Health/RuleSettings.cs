@@ -29,7 +29,10 @@ internal sealed class RuleSettings : BackgroundService
         var settings = new ObjectSettings { PatienceOf = (_, _) => stuck.After };
         if (stuck.Overrides.Count > 0)
         {
-            settings = settings with { PatienceOf = (name, source) => stuck.For(ProblemTarget.OfReader(system, name, source)).After };
+            settings = settings with
+            {
+                PatienceOf = (name, source) => stuck.For(ProblemTarget.OfReader(system, name, source)).After,
+            };
         }
 
         // A custom rule can have replaced this one.
@@ -41,7 +44,8 @@ internal sealed class RuleSettings : BackgroundService
 
         return settings with
         {
-            ExpectedErrorsOf = queue => failed.For(new ProblemTarget($"{system}/{queue}", system, queue)).Applied?.ExpectedErrors ?? [],
+            ExpectedErrorsOf = queue =>
+                failed.For(new ProblemTarget($"{system}/{queue}", system, queue)).Applied?.ExpectedErrors ?? [],
         };
     }
 
@@ -49,7 +53,8 @@ internal sealed class RuleSettings : BackgroundService
         _faults.RepeatAsync("rule settings", TimeSpan.FromSeconds(1), _ => RefreshAsync(), stoppingToken);
 
     private static string SummaryOf(IEnumerable<HealthRule> rules) => JsonSerializer.Serialize(
-        rules.Where(rule => rule.Kind is ProblemKinds.ReaderStuck or ProblemKinds.JobsFailed).OrderBy(rule => rule.Kind, StringComparer.Ordinal)
+        rules.Where(rule => rule.Kind is ProblemKinds.ReaderStuck or ProblemKinds.JobsFailed)
+            .OrderBy(rule => rule.Kind, StringComparer.Ordinal)
             .Select(rule => new { rule.After, rule.Overrides }));
 
     private Task RefreshAsync()

@@ -56,7 +56,8 @@ internal static class FailureErrors
 
             // Expected errors are no part of the problem, unless they surge.
             var expected = problem.Evidence.Jobs?.Surged is null ? queue?.Assessment.Expected : null;
-            return ([.. groups.Where(group => group.Error != "" && !IsExpected(group, expected)).Take(MaxErrors).Select(ErrorOf)], watch.View.Payloads);
+            var unexpected = groups.Where(group => group.Error != "" && !IsExpected(group, expected));
+            return ([.. unexpected.Take(MaxErrors).Select(ErrorOf)], watch.View.Payloads);
         }
         catch (Exception error) when (error is RefusedRequestException or InvalidArgumentException)
         {

@@ -84,5 +84,7 @@ internal sealed class OldSchedules(ClusterClient cluster, SystemSet systems, Mon
     /// <param name="At">When a pause of this length last ended.</param>
     /// <param name="Server">Release 0.9.0 reads it during a rolling upgrade.</param>
     internal sealed record Schedule(
-        TimeSpan Length, DateTimeOffset At, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Server = null);
+        TimeSpan Length,
+        DateTimeOffset At,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Server = null);
 }

@@ -44,7 +44,8 @@ internal static partial class ErrorPattern
     }
 
     /// <summary>Whether an expected error has any text of its own. Otherwise it would match every error.</summary>
-    public static bool IsSpecific(string expected) => expected.Replace(Mask, "", StringComparison.Ordinal).Any(char.IsLetterOrDigit);
+    public static bool IsSpecific(string expected) =>
+        expected.Replace(Mask, "", StringComparison.Ordinal).Any(char.IsLetterOrDigit);
 
     /// <summary>Proposes an expected error. An HTTP status stays, because 404 can be expected where 500 is an outage.</summary>
     public static string ExpectedOf(string headline)

@@ -23,7 +23,8 @@ internal static partial class ProblemSentences
 
     private static string WaitingOf(JobsEvidence jobs)
     {
-        (long? Count, string Noun)[] all = [(jobs.Ready, "ready job"), (jobs.Overdue, "overdue job"), (jobs.Reserved, "reserved job")];
+        (long? Count, string Noun)[] all =
+            [(jobs.Ready, "ready job"), (jobs.Overdue, "overdue job"), (jobs.Reserved, "reserved job")];
         var present = all.Where(each => each.Count > 0).DefaultIfEmpty(all[0]);
         return string.Join(" and ", present.Select(each => Many(each.Count, each.Noun)));
     }

@@ -250,20 +250,23 @@ public sealed class ConfigCommandTests
               dead_letters object night batch:
                 threshold: 2.5
                 forMs: 0
+              jobs_failed object cache/bull:mail:
+                expectedErrors:
+                - 550 no such user <*>
               'jobs_failed prefix cache/bull:':
                 enabled: false
 
             """;
 
         (await site.ConfigAsync("apply", Config + "  node_away object n1: { threshold: 1 }"))
-            .Failed(64, "line 10, overrides.node_away object n1.threshold");
+            .Failed(64, "line 13, overrides.node_away object n1.threshold");
         (await site.ConfigAsync("apply", Config)).Failed(0, "The override jobs_failed prefix cache/bull: matches no object");
         Assert.Equal(Config, (await site.Cluster.QuorateAsync("config export rules")).Output);
         (await site.ConfigAsync("diff", Config)).Failed(0, "matches no object");
 
         var changed = await site.ConfigAsync("diff", Config.Replace("    threshold: 2.5\n", ""));
         Assert.Equal((1, true), (changed.Code, changed.Output.Contains("threshold: 2.5 -> null")));
-        (await site.ConfigAsync("apply", "rules:")).Failed(0, "kept without --prune: override dead_letters object night batch");
+        (await site.ConfigAsync("apply", "rules:")).Failed(0, "override dead_letters object night batch");
         (await site.ConfigAsync("apply --prune", "rules:")).Succeeded();
         Assert.Equal("rules: {}\n", (await site.Cluster.QuorateAsync("config export rules")).Output);
     }

@@ -24,7 +24,8 @@ public sealed class ExpectedErrorTests(GuardedFixture gateways)
         var subject = $"{mail.System.Name}/bull:mail";
         await mail.System.FindingAsync(JobsFailed, "bull:mail", 2);
 
-        var other = await gateways.Admin.PutAlertOverrideAsync(JobsFailed, OneObject, subject, new() { ExpectedErrors = ["Invalid address 1"] }, dryRun: true);
+        var other = await gateways.Admin.PutAlertOverrideAsync(
+            JobsFailed, OneObject, subject, new() { ExpectedErrors = ["Invalid address 1"] }, dryRun: true);
         var saved = await gateways.Admin.PutAlertOverrideAsync(JobsFailed, OneObject, subject, Expecting);
 
         Assert.Equal((0, 1, 1, 0), (other.EndCount, other.RemainCount, saved.EndCount, saved.RemainCount));

@@ -169,7 +169,8 @@ public sealed class JobEvidenceTests
         for (var job = 0; job < 12; job++)
         {
             await app.CallAsync(new { command = "withOptions", label = "fine", options = new { removeOnComplete = isRemoved } });
-            await app.CallAsync(new { command = "failing", label = "bad", options = new { jobId = $"row-{job % 4}", attempts = 9, backoff = 3_600_000 } });
+            await app.CallAsync(new { command = "failing", label = "bad",
+                options = new { jobId = $"row-{job % 4}", attempts = 9, backoff = 3_600_000 } });
         }
 
         await app.StartWorkerAsync();

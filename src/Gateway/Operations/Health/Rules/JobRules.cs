@@ -26,7 +26,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         from queue in facts.Queues
         let assessed = queue.Assessment
         where assessed.Trend?.GrowthPerSecond is null or > 0 && assessed.Wait != JobWait.Unattended
-        let found = Finding.OfGrowth(Of(queue.Row), new() { Jobs = WaitingOf(queue) }, assessed.Waiting, assessed.Trend, assessed.ReadAt)
+        let found = Finding.OfGrowth(
+            Of(queue.Row), new() { Jobs = WaitingOf(queue) }, assessed.Waiting, assessed.Trend, assessed.ReadAt)
         select found with { Grace = assessed.BusyWith == JobObstacles.UrgentQueue ? Finding.MaxGrace : default };
 
     [Finds(ProblemKinds.JobsBehind)]
@@ -78,7 +79,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         var mayDrain = assessed.MayDrain && (!isOverdue || assessed.IsThrottled || assessed.Trend?.GrowthPerSecond < 0);
         mayDrain |= assessed.BusyWith switch
         {
-            JobObstacles.LongJobs => assessed.Trend is not ({ GrowthPerSecond: > 0 } or { EmptyInSeconds: > TrendTrack.MaxDrainSeconds }),
+            JobObstacles.LongJobs =>
+                assessed.Trend is not ({ GrowthPerSecond: > 0 } or { EmptyInSeconds: > TrendTrack.MaxDrainSeconds }),
             var work => work is not null,
         };
         var evidence = WaitingOf(queue) with
@@ -120,7 +122,13 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     {
         var jobs = queue.Assessment.Jobs;
         var reserved = jobs.Reserved - (jobs.Overdue ?? 0);
-        return new() { Ready = jobs.Ready, Overdue = jobs.Overdue, Reserved = reserved > 0 ? reserved : null, IsPaused = jobs.IsPaused == true };
+        return new()
+        {
+            Ready = jobs.Ready,
+            Overdue = jobs.Overdue,
+            Reserved = reserved > 0 ? reserved : null,
+            IsPaused = jobs.IsPaused == true,
+        };
     }
 
     public sealed record Facts(SystemFacts Systems) : AreaFacts

@@ -17,16 +17,18 @@ internal static class ReaderFindings
     private static readonly TimeSpan FirstReadings = ObjectSettings.DefaultPatience + TimeSpan.FromMinutes(1);
 
     /// <summary>A server that is down has the problem of its member.</summary>
-    public static bool IsStuck(Reader reader) => (reader.Assessment.IsStuck || reader.Row.Lost > 0) && !reader.Assessment.Reader.IsDown;
+    public static bool IsStuck(Reader reader) =>
+        (reader.Assessment.IsStuck || reader.Row.Lost > 0) && !reader.Assessment.Reader.IsDown;
 
     public static Finding Stuck(Reader reader, SystemFacts facts)
     {
         var (row, assessed) = reader;
         var target = ProblemTarget.Of(row);
         var stuck = assessed.IsStuck ? assessed.Stillest : null;
+        var alert = facts.Open.FirstOrDefault(each => each.Problem.Subject == target.Subject);
         var evidence = new LagEvidence
         {
-            State = stuck is null ? null : StateOf(row, facts.Open.FirstOrDefault(alert => alert.Problem.Subject == target.Subject)),
+            State = stuck is null ? null : StateOf(row, alert),
             Behind = row.Behind,
             Unit = row.Unit,
             IsAtLeast = row.IsCountCapped,
@@ -80,7 +82,9 @@ internal static class ReaderFindings
     };
 
     private static double? RegularPauseOf(PartitionProgress? stuck, DateTimeOffset now) =>
-        stuck?.Pauses.Regular is { } pause && now - stuck.CountsFrom <= SimilarPause * pause ? Math.Round(pause.TotalSeconds) : null;
+        stuck?.Pauses.Regular is { } pause && now - stuck.CountsFrom <= SimilarPause * pause
+            ? Math.Round(pause.TotalSeconds)
+            : null;
 
     /// <summary>A poll sees the last move late. A stream has its time, and the wait begins with the next record.</summary>
     private static DateTimeOffset? StopOf(PartitionProgress? stuck, DateTimeOffset? lastReadAt)

@@ -60,7 +60,8 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
         pass.Due.AddTo(overdue, areAllOverdue: false);
         Overdue = overdue;
         _reserved = pass.Reserved;
-        ReservedSince = _reserved.Values.GroupBy(job => job.Queue).ToDictionary(jobs => jobs.Key, jobs => jobs.Min(job => job.Since));
+        ReservedSince = _reserved.Values.GroupBy(job => job.Queue)
+            .ToDictionary(jobs => jobs.Key, jobs => jobs.Min(job => job.Since));
         Publish(pass.Counts, pass.Walk.Scanned, pass.Failing);
     }
 

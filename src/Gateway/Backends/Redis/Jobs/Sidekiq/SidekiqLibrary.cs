@@ -199,7 +199,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
                 && (await store.ReadAsync([["EXISTS", prefix + "stat:processed"], ["EXISTS", prefix + "stat:failed"]])).All(each => (long?)each == 1));
     }
 
-    private sealed record Installation(HashSet<string> Queues, ServedQueues Served, HashSet<string> Processes, JobSet[] Work, string? Version)
+    private sealed record Installation(
+        HashSet<string> Queues, ServedQueues Served, HashSet<string> Processes, JobSet[] Work, string? Version)
     {
         /// <summary>The processes that take no more jobs.</summary>
         public required ServedQueues Quiet { get; init; }

@@ -24,7 +24,8 @@ internal static class SuccessSample
     public static async Task<Dictionary<string, Successes>> ReadAsync(
         JobStore store, JobReader reader, IEnumerable<JobQueue> queues, DateTimeOffset since)
     {
-        var byEvents = queues.Take(MaxQueues).ToLookup(queue => queue is { Layout.EventsKey: not null, Row.Jobs.Completed: < FewJobs });
+        var byEvents = queues.Take(MaxQueues)
+            .ToLookup(queue => queue is { Layout.EventsKey: not null, Row.Jobs.Completed: < FewJobs });
         var keeping = byEvents[false].Where(queue => queue.Row.Jobs!.Completed > 0 && !SetOf(queue).IsShared).ToList();
         var pages = await reader.PagesAsync([.. keeping.Select(SetOf).Select(set => (set, set.Range(0, Jobs)))], abbreviates: true);
         var completed = (await reader.Library.ReadAsync([.. pages.SelectMany(page => page.Entries)], JobDepth.Times))
@@ -32,7 +33,8 @@ internal static class SuccessSample
         var found = keeping.ToDictionary(queue => queue.Name, queue => Of([.. completed[SetOf(queue)]], since));
 
         var streams = byEvents[true].Take(MaxQueuesWithEvents).ToList();
-        var events = await store.PagesAsync(streams.ConvertAll(queue => new RedisRange("XREVRANGE", queue.Layout.EventsKey!, "+", Events)));
+        var events = await store.PagesAsync(
+            streams.ConvertAll(queue => new RedisRange("XREVRANGE", queue.Layout.EventsKey!, "+", Events)));
         foreach (var (queue, page) in streams.Zip(events).Where(each => each.Second.Rows.Count > 0))
         {
             var successes = page.Rows.Where(row => RedisServers.Fields(row[1]).GetValueOrDefault("event") == "completed");

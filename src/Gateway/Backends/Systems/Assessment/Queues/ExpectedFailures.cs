@@ -92,7 +92,9 @@ internal sealed record ExpectedFailures(IReadOnlyList<string> Errors, DateTimeOf
         var failed = (queue.Errors?.Jobs ?? []).ToLookup(job => Includes(job.Error));
         var retried = (queue.Retries?.Jobs ?? []).Where(job => Includes(job.Error));
         var failures = new Dictionary<string, (DateTimeOffset At, bool IsOfSurge)>(Failures);
-        foreach (var (id, at) in retried.Select(job => (job.Id, job.FirstAt ?? job.LastAt)).Concat(failed[true].Select(job => (job.Id, job.At))))
+        var seen = retried.Select(job => (job.Id, job.FirstAt ?? job.LastAt))
+            .Concat(failed[true].Select(job => (job.Id, job.At)));
+        foreach (var (id, at) in seen)
         {
             failures.TryAdd(id, (at ?? now, false));
         }
@@ -113,7 +115,8 @@ internal sealed record ExpectedFailures(IReadOnlyList<string> Errors, DateTimeOf
         return this with
         {
             Input = (queue.Errors, queue.Retries, now),
-            Failures = kept.ToDictionary(each => each.Key, each => (each.Value.At, each.Value.IsOfSurge || each.Value.At >= surge?.Since)),
+            Failures = kept.ToDictionary(
+                each => each.Key, each => (each.Value.At, each.Value.IsOfSurge || each.Value.At >= surge?.Since)),
             Unexpected = queue.Errors is null && queue.Counts.Jobs!.Failed != 0 ? null : failed[false].Count(),
             IsSample = queue.Errors?.IsSample == true,
             Surge = surge is null ? null : surge with { Count = surged.Count },

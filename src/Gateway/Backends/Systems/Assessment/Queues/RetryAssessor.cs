@@ -73,7 +73,8 @@ internal static class RetryAssessor
         }
 
         // The jobs that began to fail after the outage are the queue's usual retries.
-        var members = memory.Jobs.Values.Where(job => job.MayWait && job.FirstAt >= wave.From && job.FirstAt <= wave.GrewAt).ToList();
+        var members = memory.Jobs.Values
+            .Where(job => job.MayWait && job.FirstAt >= wave.From && job.FirstAt <= wave.GrewAt).ToList();
         if (members.Count > 0)
         {
             return wave.With(members, memory.Last!.IsSample, now);

@@ -84,7 +84,8 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
 
         if (isOwnMove || hadNothing || part.Behind == 0)
         {
-            return next with { StillSince = now, CountsFrom = now, IsStuck = false, WasSkipped = false, HasMovedWhileStuck = false };
+            next = next with { StillSince = now, CountsFrom = now };
+            return next with { IsStuck = false, WasSkipped = false, HasMovedWhileStuck = false };
         }
 
         var followsOutage = wasInterrupted && !IsStuck && now - LastAt > Reconnection;

@@ -80,7 +80,8 @@ internal static class ReaderAssessor
         if (reader.IsCountCapped)
         {
             // A reader that advances while nothing is appended needs no count of its backlog.
-            return memory.MovedAt == memory.ListedAt && memory.Last?.Parts.Sum(part => part.End) == reader.Parts.Sum(part => part.End);
+            return memory.MovedAt == memory.ListedAt
+                && memory.Last?.Parts.Sum(part => part.End) == reader.Parts.Sum(part => part.End);
         }
 
         // A rebalance moves backlogs between the members, so the trend has no end for each of them.

@@ -72,7 +72,7 @@ internal static class ReaderTrend
         return readAt == context.Now && context.Source?.AppendedAt > readAt ? context.Source.AppendedAt.Value : readAt;
     }
 
-    /// <summary>A reader that has not advanced yet, or that uses a raised patience, may be in a pause of any allowed length.</summary>
+    /// <summary>A reader that has not advanced yet, or that pauses under a raised patience, may use all of it.</summary>
     private static double UsualPauseOf(ReaderMemory memory, ReaderContext context)
     {
         var isAdvancing = context.Now - memory.MovedAt < Pauses.Long;
