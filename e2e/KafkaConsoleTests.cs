@@ -23,6 +23,7 @@ public sealed class KafkaConsoleTests(Chromium browser)
         await using var gateway = await Gateway.StartAsDeliveredAsync("--Systems:events", $"{kafka.ConnectionString}&{Allow}");
         await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemLag>("events")).Total == 1, "the group is seen");
         member.Close();
+        await gateway.Client.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
 
         await using var tab = await browser.OpenAsync(gateway, "/replication");
         var group = tab.Row("system-lag-row", "events/billing/orders");

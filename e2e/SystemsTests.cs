@@ -41,6 +41,7 @@ public sealed class SystemsTests(Chromium browser)
         await gateway.Client.AcquireLockAsync("reports/nightly", new AcquireLockRequest("worker-1", TtlMs: 900_000));
         await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemLag>("orders-kafka")).Total == 1, "the group is seen");
         member.Close();
+        await gateway.Client.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
 
         await using var tab = await browser.OpenAsync(gateway, "/systems");
         await tab.TestId("system-add").ClickAsync();

@@ -51,6 +51,7 @@ public sealed class ViewScenarioTests(TwoRegionsOfThreeNodes gateway) : ConsoleT
         }
 
         // A stopped consumer.
+        await Api.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
         await redis.SayAsync("XADD orders 1-1 a 1", "XADD orders 1-2 a 2", "XGROUP CREATE orders billing 1-1");
         await MatchAsync(lag, rows => rows.Any(row => row is { Name: "billing", State: SystemStates.Stopped, Behind: 1 }));
 

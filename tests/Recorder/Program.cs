@@ -52,7 +52,7 @@ async Task RecordAsync(string name, string connection, CancellationToken stop)
     PollRequests.BeginPoll();
     while (!stop.IsCancellationRequested)
     {
-        var reading = new Reading(DateTimeOffset.UtcNow);
+        var reading = new Reading(DateTimeOffset.UtcNow) { MayWatch = true };
         SystemGap? failure = null;
         try
         {
@@ -70,7 +70,7 @@ async Task RecordAsync(string name, string connection, CancellationToken stop)
         budget.Polls.EndPoll(reading);
         polls.Add(RecordedPoll.Of(reading, failure));
         var hasJobs = reading.Queues.Exists(queue => queue.Counts.Jobs is not null);
-        var pause = SystemWatch.Pause(isWatched: true, busy: default, failures: 0, hasJobs);
+        var pause = PollPause.Of(isWatched: true, busy: default, failures: 0, hasJobs);
         await Task.Delay(pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

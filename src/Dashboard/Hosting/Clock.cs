@@ -51,7 +51,7 @@ public sealed class Clock(TimeProvider time)
         DateTime.TryParseExact(text, FieldFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local)
         && local.Year is > 2000 and < 3000 ? new DateTimeOffset(local, _zone.GetUtcOffset(local)) : null;
 
-    /// <summary>Gives a typed time the viewer's zone, because the API reads one without a zone as UTC.</summary>
+    /// <summary>Gives a typed time the viewer's zone, because the API rejects one without a zone.</summary>
     /// <returns>The trimmed text if it is no such time.</returns>
     internal string WithZone(string typed)
     {

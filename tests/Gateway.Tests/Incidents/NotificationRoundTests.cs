@@ -128,7 +128,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
         (await _round.Cluster.Api.PostAsync(Routes.Silences, request)).Ok();
 
         Begin(rule, subject);
-        await _round.RunAsync(90);
+        await _round.RunAsync(rule == ReaderStuck ? 360 : 90);
 
         Assert.Single(_round.Incidents);
         Assert.Equal(covers, _round.Chat.Count == 0);
@@ -159,7 +159,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     {
         var fault = Begin(ReaderStuck, "bus/billing/orders");
         fault.Value = 20;
-        await _round.RunAsync(130);
+        await _round.RunAsync(400);
         await AcknowledgeAndReplicateAsync();
 
         fault.Value = 2;

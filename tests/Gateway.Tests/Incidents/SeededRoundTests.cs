@@ -29,9 +29,9 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     {
         [RealFault.JobFails] = (ProblemKinds.JobsFailed, 35),
         [RealFault.WorkersDie] = (ProblemKinds.JobsUnattended, 95),
-        [RealFault.GroupLeaves] = (ProblemKinds.ReaderStuck, 185),
-        [RealFault.SlowCommitterHangs] = (ProblemKinds.ReaderStuck, 305),
-        [RealFault.AssignedConsumerStops] = (ProblemKinds.ReaderStuck, 425),
+        [RealFault.GroupLeaves] = (ProblemKinds.ReaderStuck, 360),
+        [RealFault.SlowCommitterHangs] = (ProblemKinds.ReaderStuck, 360),
+        [RealFault.AssignedConsumerStops] = (ProblemKinds.ReaderStuck, 360),
         [RealFault.NodeCrashes] = (ProblemKinds.NodeAway, 10),
         [RealFault.NodeDoesNotReturn] = (ProblemKinds.NodeAway, 125),
         [RealFault.QuorumIsLost] = (ProblemKinds.NoQuorum, 10),

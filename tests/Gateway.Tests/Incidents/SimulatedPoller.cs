@@ -66,7 +66,7 @@ internal sealed class SimulatedPoller
         {
             var polledAt = Poll(now);
             var hasJobs = Picture.JobQueues.Count > 0;
-            _dueAt = polledAt + SystemWatch.Pause(IsViewed, busy: default, _failures, hasJobs, Picture.HasFreshFailures());
+            _dueAt = polledAt + PollPause.Of(IsViewed, busy: default, _failures, hasJobs, Picture.HasFreshFailures());
         }
 
         return Picture;

@@ -184,6 +184,12 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
         }
     }
 
+    /// <summary>An alert stays open during the delay of a worse problem that replaces its own.</summary>
+    private bool IsAwaitingWorse(Score score, Truth.Outage outage) =>
+        _round.Posted.LastOrDefault(
+            alert => alert.Problem.Target.System == score.Recording.Name && outage.IsReportedBy(alert.Problem))
+            is { State: AlertStates.Firing } open && _round.Service<HealthMonitor>().Latest.HasWorsened(open.Problem);
+
     private void NoteStates(Score score)
     {
         var recording = score.Recording;
@@ -193,7 +199,7 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
             .Where(verdict => verdict.Fires && verdict.Problem.Target.System == recording.Name).ToList();
         foreach (var outage in truth.Outages.Where(each => score.Delays.ContainsKey(each) && !(time >= each.Until)))
         {
-            if (!firing.Exists(verdict => outage.IsReportedBy(verdict.Problem)))
+            if (!firing.Exists(verdict => outage.IsReportedBy(verdict.Problem)) && !IsAwaitingWorse(score, outage))
             {
                 score.FalseStates.Add($"{time - truth.Start:0} s: '{outage.Object}' is healthy during its outage");
             }

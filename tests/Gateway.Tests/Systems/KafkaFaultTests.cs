@@ -123,7 +123,7 @@ public sealed class KafkaFaultTests(GuardedFixture gateways) : IDisposable
         await Eventually.HoldsAsync(() => gateways.Strict.Service<SystemSet>().Find(system.Name)?.View.ReadAt is not null);
         var readers = _kafka["denied"].Readers.Count;
         await _kafka.ProduceAsync("denied", ("k", "2"), ("k", "3"));
-        await system.RowsAsync<SystemLag>(rows => rows[0] is { State: SystemStates.Stopped, Behind: 3 });
+        await system.RowsAsync<SystemLag>(rows => rows[0] is { State: not SystemStates.Unknown, Members: 0, Behind: 3 });
         Assert.Equal(readers, _kafka["denied"].Readers.Count);
     }
 

@@ -26,7 +26,7 @@ public sealed class KafkaFigureTests(GuardedFixture gateways) : IAsyncLifetime
         await QueueAsync(topic, row => row is { Depth: 510, Backlog: 0, Caveats: [SystemCaveats.NoGroup] });
         await _kafka.CommitAsync(topic, 10);
 
-        await LagAsync(row => row is { State: SystemStates.Stopped, Behind: 500, Parts: [{ Caveat: null }, { Caveat: SystemCaveats.NoCommit }] });
+        await LagAsync(row => row is { Members: 0, Behind: 500, Parts: [{ Caveat: null }, { Caveat: SystemCaveats.NoCommit }] });
         Assert.Equal(500, FacetSummarizer.Summarize(SystemFacets.Queues, [await QueueAsync(topic, row => row.Depth == 510)], null).Amount);
         await _system.ActAsync(SystemActions.ResetOffsets, _kafka.Group, new(topic, "latest", Partition: 1));
 
@@ -55,7 +55,7 @@ public sealed class KafkaFigureTests(GuardedFixture gateways) : IAsyncLifetime
         await LagAsync(row => row is { State: SystemStates.Unknown, Parts: [{ Position: 5000, End: 100, Caveat: SystemCaveats.CommitBeyondEnd }] });
         await _kafka.CommitAsync(topic, 10);
         await _kafka.DeleteBeforeAsync(topic, 100);
-        await LagAsync(row => row is { State: SystemStates.Stopped, Behind: 0, Lost: 90 });
+        await LagAsync(row => row is { State: SystemStates.LostRecords, Behind: 0, Lost: 90 });
 
         Assert.Contains("lost up to 90 records", (await _system.FindingAsync(ProblemKinds.ReaderStuck, $"{_kafka.Group}/{topic}", value: 90)).Message);
         Assert.Contains("10 to 99", (await _system.LookAsync("messages", topic, position: "0:10")).Skipped!.Single().Why);

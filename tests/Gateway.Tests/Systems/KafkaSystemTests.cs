@@ -22,7 +22,7 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
         await RefusedAsync(ErrorCodes.NotFound, system.LookAsync("messages", "mistyped"));
         member.Close();
         Assert.Equal(21, (await system.LookAsync("messages", "orders", position: "1:10", limit: 1)).Items.Single().Value.GetProperty("order").GetInt32());
-        await system.RowsAsync<SystemLag>(rows => rows is [{ State: SystemStates.Stopped, Behind: 80 }]);
+        await system.RowsAsync<SystemLag>(rows => rows is [{ Members: 0, Behind: 80 }]);
 
         Assert.Equal([new("orders:0", "10", "50"), new("orders:1", "10", "50")], await system.ActAsync(SystemActions.ResetOffsets, "billing", new("orders", "9999")));
         await system.RowsAsync<SystemLag>(rows => rows is [{ State: SystemStates.Ok, Behind: 0 }]);

@@ -43,7 +43,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=replay,publish");
 
         Assert.Equal([("dead", 3), ("failed", 3), ("orders", 252)], (await system.RowsAsync<SystemQueue>()).Select(row => (row.Name, row.Depth)));
-        Assert.True(await system.RowsAsync<SystemLag>() is [{ Name: "billing", State: SystemStates.Stopped, Behind: 252, BehindSeconds: >= 3600 and < 3700, IsAtLeast: false }]);
+        Assert.True(await system.RowsAsync<SystemLag>() is [{ Name: "billing", Members: 0, Behind: 252, BehindSeconds: >= 3600 and < 3700, IsAtLeast: false }]);
         var first = await system.LookAsync("messages", "orders", position: "0", limit: 1);
         Assert.Equal("""{"order":{"id":1}}""", first.Items.Single().Value.GetRawText());
         Assert.Equal(251, (await system.LookAsync("messages", "orders", position: first.Next, limit: 1000)).Items.Count);

@@ -15,15 +15,16 @@ public sealed class UndoneResetTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}");
         var history = gateways.Plain.Service<SystemSet>().OffsetHistoryOf(system.Watch.View);
         var judge = new SystemTracker();
-        var reset = new OffsetChange(At(1), null, new() { [0] = "0" }, new() { [0] = "100" });
-        var undo = new OffsetChange(At(2), null, reset.After, reset.Before);
-        Assert.Equal(SystemStates.Stopped, StateAt(second: 0, commit: 0));
+        var reset = new OffsetChange(At(301), null, new() { [0] = "0" }, new() { [0] = "100" });
+        var undo = new OffsetChange(At(302), null, reset.After, reset.Before);
+        StateAt(second: 0, commit: 0);
+        Assert.Equal(SystemStates.Stopped, StateAt(second: 300, commit: 0));
 
         await history.ApplyAsync("billing", new() { ["orders"] = reset }, () => Task.CompletedTask);
         await history.UndoAsync("billing", "orders", reset, undo, () => Task.CompletedTask);
 
-        Assert.Equal(SystemStates.Stopped, StateAt(second: 5, commit: 100));
-        Assert.Equal(SystemStates.Stopped, StateAt(second: 10, commit: 0));
+        Assert.Equal(SystemStates.Stopped, StateAt(second: 305, commit: 100));
+        Assert.Equal(SystemStates.Stopped, StateAt(second: 310, commit: 0));
 
         string StateAt(int second, long commit)
         {

@@ -10,6 +10,9 @@ internal sealed class Reading(DateTimeOffset at)
     /// <summary>Null if the system is only tested, and not attached.</summary>
     public ReplayCheckpoints? Checkpoints { get; init; }
 
+    /// <summary>False for the test of a connection string, which must not write, and must not leave loops running.</summary>
+    public bool MayWatch { get; init; }
+
     /// <summary>By the address of each server.</summary>
     public SharedObservations<ServerPast> Servers { get; init; } = new();
 

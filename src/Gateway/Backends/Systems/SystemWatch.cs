@@ -18,14 +18,6 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <summary>A watched system with job queues is polled more often while a poll needs fewer commands.</summary>
     private const int CheapPoll = 5000;
 
-    private static readonly TimeSpan Watched = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan WatchedJobs = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Unwatched = TimeSpan.FromSeconds(30);
-
-    /// <summary>A slow wave of failures shows only after some 30 s, and must be notified within a minute.</summary>
-    private static readonly TimeSpan UnwatchedFailing = TimeSpan.FromSeconds(15);
-
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan MaxDisposal = TimeSpan.FromSeconds(1);
 
     private readonly Lock _opening = new();
@@ -108,9 +100,9 @@ internal sealed class SystemWatch : IAsyncDisposable
     }
 
     /// <summary>Whether a reading is overdue, as when the system accepts requests but does not respond.</summary>
-    public bool IsStaleAt(DateTimeOffset now) => now - View.ReadAt > Pause(isWatched: false, _busy, failures: 0) + _busy + Grace;
+    public bool IsStaleAt(DateTimeOffset now) => now - View.ReadAt > PollPause.Of(isWatched: false, _busy, failures: 0) + _busy + Grace;
 
-    public bool IsWatched => Time.GetTickCount() - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
+    public bool IsWatched => Time.GetTickCount() - Volatile.Read(ref _lookedAt) < PollPause.Unwatched.TotalMilliseconds;
 
     /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
     public static SystemWatch Of(
@@ -143,20 +135,6 @@ internal sealed class SystemWatch : IAsyncDisposable
         return address.List("allow").Except(allowable).FirstOrDefault() is { } unknown
             ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", allowable)}")
             : (address, backend);
-    }
-
-    /// <summary>The time between two readings. The system is kept busy for a fifth of the time at most.</summary>
-    /// <param name="busy">How long it took to answer the last one.</param>
-    /// <param name="hasCheapJobs">Whether it has job queues, and the last reading needed few commands.</param>
-    /// <param name="isFailing">As <see cref="SystemPicture.HasFreshFailures"/>.</param>
-    public static TimeSpan Pause(
-        bool isWatched, TimeSpan busy, int failures, bool hasCheapJobs = false, bool isFailing = false)
-    {
-        var unwatched = isFailing ? UnwatchedFailing : Unwatched;
-        var watched = hasCheapJobs ? WatchedJobs : Watched;
-        return failures > 0
-            ? Backoff.After(failures - 1, TimeSpan.FromSeconds(1), Unwatched)
-            : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? watched : unwatched).Ticks, Longest.Ticks));
     }
 
     /// <summary>Takes over what was observed before an edit. Call it before the first poll.</summary>
@@ -206,7 +184,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         }
 
         _wake.Beat();
-        if (Time.GetUtcNow() - View.ReadAt < Watched)
+        if (Time.GetUtcNow() - View.ReadAt < PollPause.Watched)
         {
             return Task.CompletedTask;
         }
@@ -298,7 +276,13 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <returns>Why the poll failed; null if it succeeded.</returns>
     private async Task<SystemGap?> TryReadAsync()
     {
-        var reading = new Reading(Time.GetUtcNow()) { Checkpoints = _checkpoints, Servers = Servers, Settings = Settings() };
+        var reading = new Reading(Time.GetUtcNow())
+        {
+            Checkpoints = _checkpoints,
+            MayWatch = _checkpoints is not null,
+            Servers = Servers,
+            Settings = Settings(),
+        };
         PollRequests.BeginPoll();
         try
         {
@@ -375,13 +359,13 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     private async Task PollAsync(Action changed)
     {
-        var (failures, readAt) = (0, -Longest);
+        var (failures, readAt) = (0, -PollPause.Longest);
         while (!_stop.IsCancellationRequested)
         {
             // Our own cluster has metrics and alerts of its own.
             var wake = _wake.Next;
-            var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest
-                : readAt + Pause(IsWatched, _busy, failures, _hasCheapJobs, _isFailing) - Time.GetUptime();
+            var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? PollPause.Longest
+                : readAt + PollPause.Of(IsWatched, _busy, failures, _hasCheapJobs, _isFailing) - Time.GetUptime();
             if (left > TimeSpan.Zero && !_isOutdated)
             {
                 await wake.WaitAsync(left + TimeSpan.FromMilliseconds(1), Time, _stop.Token)

@@ -64,14 +64,15 @@ internal static class OverrideEndpoints
         }
 
         var change = await preview.OfAsync(rule with { Overrides = [.. others, view] }, view, context);
+        var shown = ExpectedErrorAccess.Narrow(view, context);
         var put = PutOf(name, match, subject, written);
         if (dryRun.Value)
         {
-            return precondition.DryRun(put, cluster, change);
+            return precondition.DryRun(put, cluster, change with { Override = shown });
         }
 
         return precondition.Write(
-            put, (CommandResult.Done _) => change with { Override = view with { Revision = put.RevisionAfter(cluster) } });
+            put, (CommandResult.Done _) => change with { Override = shown with { Revision = put.RevisionAfter(cluster) } });
     }
 
     /// <summary>Deletes an override. The next most specific override, or else the rule, then applies.</summary>

@@ -252,7 +252,7 @@ public sealed class ConfigCommandTests
                 forMs: 0
               jobs_failed object cache/bull:mail:
                 expectedErrors:
-                - 550 no such user <*>
+                  - "550 no such user <*>"
               'jobs_failed prefix cache/bull:':
                 enabled: false
 

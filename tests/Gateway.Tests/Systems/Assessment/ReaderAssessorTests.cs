@@ -216,7 +216,7 @@ public sealed class ReaderAssessorTests
     [InlineData(true, 0, 3, 4)]
     [InlineData(true, 0, 5000, 30)]
     public void Pause_GrowsWhenNobodyLooks_WhenItHurts_AndWithFailures(bool isWatched, double busy, int failures, double seconds) =>
-        Assert.Equal(seconds, SystemWatch.Pause(isWatched, TimeSpan.FromSeconds(busy), failures).TotalSeconds);
+        Assert.Equal(seconds, PollPause.Of(isWatched, TimeSpan.FromSeconds(busy), failures).TotalSeconds);
 
     private static SystemLag Watch(int members, Func<int, PartitionObservation[]> at) => History(members, at)[^1];
 

@@ -148,6 +148,21 @@ public sealed class RetryAssessorTests
     }
 
     [Fact]
+    public void SlowRetries_ThatRunWithoutATrace_AreAnOutageOnceTheyFail()
+    {
+        var memory = RetryMemory.Empty;
+        for (var second = 0; second <= 480; second += 30)
+        {
+            var attempts = second < 450 ? 1 : 2;
+            var count = second is < 150 or (>= 330 and < 450) ? 0 : 20;
+            var failing = Enumerable.Range(0, count).Select(id => new FailingJob($"{id}", attempts, null));
+            memory = RetryAssessor.Assess(memory, Observe(JobLibraries.Celery, second, [.. failing]));
+        }
+
+        Assert.Equal(20, memory.Failing?.Count);
+    }
+
+    [Fact]
     public void RescuedFailures_AreNoSuccessesOfSidekiq()
     {
         var memory = RetryMemory.Empty;

@@ -45,9 +45,7 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     public Task RecognizeAsync(IEnumerable<string> scanned, bool hasScanned, Reading reading) => InTurnAsync(async () =>
     {
         var own = new Reading(reading.At);
-
-        // A test of a connection string must not write, and must not leave loops running.
-        var celery = reading.Checkpoints is null ? null : Celery;
+        var celery = reading.MayWatch ? Celery : null;
         await (celery?.PollAsync(reading) ?? Task.CompletedTask);
         var registries = await own.OrGapAsync(FindRegistriesAsync()) ?? [];
         var existing = await own.OrGapAsync(FindMarkersAsync([.. scanned.Where(key => !IsOfListedQueue(key))], own));

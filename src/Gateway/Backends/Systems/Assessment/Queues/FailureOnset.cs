@@ -45,9 +45,10 @@ internal static class FailureOnset
     /// </summary>
     private static DateTimeOffset StartOf(RetryMemory memory, DateTimeOffset now)
     {
-        var open = memory.Jobs.Values.Where(job => job.SucceededAt is null).Select(job => job.FirstAt).ToList();
-        var start = open.Where(at => now - at <= RetryWave.Evidence).Min();
-        foreach (var at in open.Where(at => at < start && now - at <= RetryWave.Window).OrderDescending().ToList())
+        var open = memory.Jobs.Values.Where(job => job.SucceededAt is null).ToList();
+        var start = open.Where(job => job.IsRecentAt(now)).Min(job => job.FirstAt);
+        var earlier = open.Select(job => job.FirstAt).Where(at => at < start && now - at <= RetryWave.Window);
+        foreach (var at in earlier.OrderDescending().ToList())
         {
             if (start - at >= Pause)
             {

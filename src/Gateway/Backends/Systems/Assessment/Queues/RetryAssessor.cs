@@ -13,9 +13,6 @@ internal static class RetryAssessor
     /// <summary>Without a majority of failed attempts, fewer jobs can be the usual bad input of a busy queue.</summary>
     private const int SeveralJobs = 10;
 
-    /// <summary>Chance can put this many failed retries before the successful ones.</summary>
-    private const int Margin = 5;
-
     /// <summary>A poll can miss the jobs that are moving between two sets.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(40);
 
@@ -32,7 +29,7 @@ internal static class RetryAssessor
         { Share: FailedShare.Minority } => jobs.Stubborn >= SeveralJobs + (2 * jobs.Recovered),
 
         // Only retries show what happens. If none has ended in time, nothing shows that they will succeed.
-        _ => jobs.FailedRetries >= Margin + (2 * jobs.Recovered)
+        _ => jobs.FailedRetries >= MarginOf(jobs) + (2 * jobs.Recovered)
             || (jobs.Unretried >= FewJobs && jobs.Open >= SeveralJobs + (3 * jobs.Recovered)),
     };
 
@@ -59,6 +56,9 @@ internal static class RetryAssessor
             InheritedAt = inherited.Max(job => (DateTimeOffset?)(job.Job.FirstAt ?? job.Job.LastAt ?? next.FirstAt)),
         };
     }
+
+    /// <summary>Chance can put this many failed retries before the successful ones, and more if retries do succeed.</summary>
+    private static int MarginOf(RetryEvidence jobs) => jobs.Recovered == 0 ? 5 : SeveralJobs;
 
     private static FailingJobs? FailingOf(RetryMemory memory, RetryEvidence evidence, DateTimeOffset now)
     {

@@ -12,8 +12,8 @@ internal enum FailedShare
 }
 
 /// <summary>
-/// The facts that decide whether the jobs of a queue keep failing. They concern the jobs that began to fail within
-/// <see cref="RetryWave.Evidence"/>, so the retries of an old backlog are no news.
+/// The facts that decide whether the jobs of a queue keep failing. They concern the
+/// <see cref="RetriedJob.IsRecentAt">recent</see> jobs, so the retries of an old backlog are no news.
 /// </summary>
 /// <param name="Open">The jobs that have not ended since.</param>
 /// <param name="Lasting">Those of them whose first failure was at least 2 minutes ago.</param>
@@ -39,7 +39,7 @@ internal sealed record RetryEvidence(
     /// <param name="memory">It has followed the observation.</param>
     public static RetryEvidence Of(RetryMemory memory, QueueObservation queue, DateTimeOffset now)
     {
-        var recent = memory.Jobs.Values.Where(job => now - job.FirstAt <= RetryWave.Evidence).ToList();
+        var recent = memory.Jobs.Values.Where(job => job.IsRecentAt(now)).ToList();
         var open = recent.FindAll(job => job.EndedAt is null);
         var unresolved = open.FindAll(job => now - job.FirstAt >= DefaultBackoff && !job.IsUndated);
 

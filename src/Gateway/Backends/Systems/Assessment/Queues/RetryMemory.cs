@@ -30,6 +30,13 @@ internal sealed record RetriedJob(FailingJob Job, DateTimeOffset FirstAt, DateTi
     /// A job near its last attempt can also have been given up and removed, as with <c>removeOnFail</c>.
     /// </summary>
     public DateTimeOffset? SucceededAt => 2 * Job.Attempts >= Job.MaxAttempts ? null : EndedAt;
+
+    /// <summary>When a poll found it again after its retry had run without a trace, as in an unwatched Celery.</summary>
+    public DateTimeOffset? ReturnedAt { get; init; }
+
+    /// <summary>Whether it has just begun to fail, or has just shown that it had not recovered.</summary>
+    public bool IsRecentAt(DateTimeOffset now) =>
+        now - FirstAt <= RetryWave.Evidence || (now - ReturnedAt <= RetryWave.Evidence && now - FirstAt <= RetryWave.Window);
 }
 
 /// <summary>
@@ -121,6 +128,7 @@ internal sealed record RetryMemory
             FailedRetries = known.FailedRetries + Math.Max(failed, 0),
             FirstError = known.FirstError ?? PatternOf(job),
             IsUndated = known.IsUndated,
+            ReturnedAt = known.EndedAt is not null && failed > 0 ? now : known.ReturnedAt,
         };
     }
 
