@@ -162,7 +162,7 @@ public sealed class IncidentTests : IDisposable
         await redis.SayAsync("XGROUP CREATE mail/out senders 0 MKSTREAM", "XADD mail/out 1000-0 to you", "XREADGROUP GROUP senders w1 STREAMS mail/out >");
         await using var gateway = await StartAsync("--Systems:shop", $"redis://{redis.Address}?allow=claim-entries,ack-entries");
 
-        // The built-in rule fires only after the group has stood still for 30 seconds.
+        // The built-in rule fires only after the group has stood still for 5 minutes.
         await gateway.Client.UpdateAlertRuleAsync(
             "unread", new(Severity: ProblemSeverities.Warning, Advice: "Check the senders.", ForMs: 0, Expression: "quorate_system_lag > 0"));
 
