@@ -80,7 +80,7 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?dormant=1d");
 
         var group = await system.RowAsync<SystemLag>(
-            "legacy", row => row is { State: SystemStates.Dormant, LastState: SystemStates.Stopped });
+            "legacy", row => row is { State: SystemStates.Dormant, LastState: SystemStates.Behind });
 
         Assert.Equal(RowSeverities.Healthy, group.Severity);
         Assert.Equal(1, system.Watch.View.Troubled[SystemFacets.Lag]);
@@ -109,6 +109,8 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         kafka.Groups["legacy"] = new(0);
         kafka.Commits[("legacy", "orders", 0)] = 1;
         await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}?dormant=1s");
+        await gateways.Admin.PutAlertOverrideAsync(
+            ProblemKinds.ReaderStuck, AlertOverrideMatches.OneObject, $"{system.Name}/legacy", new(ForMs: 0));
 
         await system.RowAsync<SystemLag>("legacy", row => row.IsDormant);
 

@@ -173,6 +173,50 @@ public sealed class StuckReaderTests
         object[] Observe(int second) => [Group(1, Part(0, second >= resumesAt ? second : Math.Min(second, 300), second + 1))];
     }
 
+    /// <summary>Each second, one record arrives. The backlog of 9,000 records exists from the start, or arrives later.</summary>
+    [Theory]
+    [InlineData(11, 0)]
+    [InlineData(11, 1000)]
+    [InlineData(0.9, 0)]
+    [InlineData(2, 1000)]
+    public void Sink_ThatCommitsRarely_IsBehindOnlyIfItsBacklogLastsAnHour(double rate, int burstAt)
+    {
+        foreach (var (interval, poll) in ((int, int)[])[(60, 30), (120, 5), (180, 30), (200, 30), (240, 5), (240, 30), (270, 30)])
+        {
+            var system = new JudgedSystem().Play(0, 2700, poll, second =>
+            {
+                var committedAt = second / interval * interval;
+                var read = committedAt < burstAt ? committedAt : burstAt + (rate * (committedAt - burstAt));
+                var commit = Math.Min((long)read, EndAt(committedAt));
+                DateTimeOffset? nextAt = burstAt == 0 && commit < 9000 ? Start.AddSeconds(commit - 9000) : null;
+                return [Group(1, Part(0, commit, EndAt(second)) with { NextAt = nextAt })];
+            });
+
+            var fired = string.Join(' ', system.Fired.Select(each => each.Problem.Kind).Distinct());
+            Assert.Equal((interval, poll, rate > 10 ? "" : ProblemKinds.ReaderBehind), (interval, poll, fired));
+        }
+
+        long EndAt(int second) => second + (second >= burstAt ? 9000 : 0);
+    }
+
+    [Fact]
+    public void Partition_ThatAGroupHasBegunAtItsEnd_IsStuckOnlyOnceItGetsARecord()
+    {
+        var system = new JudgedSystem().Play(0, 1770, 30, Observe);
+        Assert.Empty(system.Fired);
+        Assert.Equal(SystemStates.Unknown, system.Row<SystemLag>().State);
+
+        system.Play(1800, 2400, 30, Observe);
+
+        Assert.Contains((2100, ProblemKinds.ReaderStuck), system.Fired.Select(each => (each.Second, each.Problem.Kind)));
+
+        object[] Observe(int second)
+        {
+            var quiet = Part(1, 0, second < 1800 ? 10 : 11) with { Cursor = PartitionObservation.NoCommit };
+            return [Group(1, Part(0, second, second), quiet)];
+        }
+    }
+
     private static object[] EveryTenMinutes(int second) => [Group(1, Part(0, second / 600 * 600, second + 1))];
 
     private static AlertOverrideView Override() => new(ProblemKinds.ReaderStuck, AlertOverrideMatches.OneObject, "s/billing");

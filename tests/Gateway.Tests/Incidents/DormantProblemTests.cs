@@ -108,8 +108,10 @@ public sealed class DormantProblemTests : PastTestBase
     }
 
     [Fact]
-    public async Task WeeklyConsumer_ThatMissesARun_Alerts()
+    public async Task WeeklyConsumer_WithItsOverride_AlertsOnceItMissesARun()
     {
+        var route = Routes.AlertOverride(ProblemKinds.ReaderStuck, AlertOverrideMatches.OneObject, "events/weekly");
+        (await Round.Cluster.Api.PutAsync(route, $$"""{"forMs":{{8 * 24 * Hour * 1000L}}}""")).Ok();
         var group = Add(new SimulatedGroup("weekly"));
         for (var week = 0; week < 4; week++)
         {

@@ -117,7 +117,7 @@ public sealed class NewFaultTests : PastTestBase
         group.Members = 0;
         group.End += 400;
         group.NextAt = Now;
-        Assert.Single(await RunAsync(200, step: 5));
+        Assert.Single(await RunAsync(360, step: 5));
         Round.Restart();
 
         for (var minute = 0; minute < 8; minute++)

@@ -79,7 +79,11 @@ public abstract class PastTestBase : IAsyncLifetime
         SimulatedPoller[] pollers =
         [
             new("jobs", () => [.. Members, .. Queues.Select(queue => queue.Observe(Now))], _store) { Dormant = () => Dormant },
-            new("events", () => Groups.Select(group => group.Row), _store) { Dormant = () => Dormant },
+            new("events", () => Groups.Select(group => group.Row), _store)
+            {
+                Dormant = () => Dormant,
+                Settings = () => RuleSettings.Of(RuleBook.Read(Round.Cluster.Cluster), "events"),
+            },
         ];
         return StagedFaults.AreasOf(Systems, now => new JobRules.Facts(Systems(now)));
 

@@ -32,7 +32,7 @@ public sealed class RetryAlertTests : PastTestBase
         queue.Retrying = _ => [];
         var ended = await RunAsync(400, step: 5);
         Assert.Equal(failed == 0 || isDormant ? 1 : 0, ended.Count);
-        Assert.All(ended, alert => Assert.StartsWith("The jobs had stopped failing.", alert.Ending!.Message));
+        Assert.All(ended, alert => Assert.StartsWith("None of the failing jobs waited for a retry", alert.Ending!.Message));
 
         queue.Retrying = Outage(20, "SMTP is down");
         Assert.Equal(20, Assert.Single(await RunAsync(200, step: 5)).Problem.Value);

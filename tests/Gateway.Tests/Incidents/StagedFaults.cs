@@ -86,7 +86,8 @@ internal sealed class StagedFaults
         PartitionObservation[] parts = [new(0, 0, fault.Value!.Value) { Lost = fault.Lost }];
         var state = fault.Value == 0 ? SystemStates.Ok : SystemStates.Stopped;
         var members = fault.Value == 0 ? 1 : 0;
-        return Polls.Assumed(state, new(fault.Subject!.Split('/')[1], "group", "orders", "records", members, parts));
+        var group = Polls.Assumed(state, new(fault.Subject!.Split('/')[1], "group", "orders", "records", members, parts));
+        return group with { Stillest = new(parts[0], fault.From) };
     }
 
     private static QueueAssessment QueueOf(Fault fault, DateTimeOffset now)

@@ -46,7 +46,9 @@ internal static class DormancyReview
             verdict = verdict with { Note = verdict.Note with { IsWitnessed = isWitnessed, Idle = idle } };
         }
 
-        if (verdict.Note.IsWitnessed || verdict.Problem.Severity == ProblemSeverities.Critical)
+        // A group with a delay of its own is in use. A gateway that restarts during that delay cannot witness its stop.
+        var hasOwnDelay = rule is { Kind: ProblemKinds.ReaderStuck, Applied: { Match: AlertOverrideMatches.OneObject, ForMs: > 0 } };
+        if (hasOwnDelay || verdict.Note.IsWitnessed || verdict.Problem.Severity == ProblemSeverities.Critical)
         {
             return verdict;
         }

@@ -132,7 +132,8 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
     /// </summary>
     private DateTimeOffset? EmptyAt { get; init; }
 
-    private bool HasProgressed => Jobs.Active > 0 && ReadAt - Queue.ProgressedAt < RecentProgress;
+    /// <summary>An attempt that fails slowly also ends.</summary>
+    private bool HasProgressed => Jobs.Active > 0 && Failing is null && ReadAt - Queue.ProgressedAt < RecentProgress;
 
     private DateTimeOffset FirstSeenAt { get; init; } = ReadAt;
 

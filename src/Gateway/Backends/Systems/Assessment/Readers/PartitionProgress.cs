@@ -36,7 +36,13 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     public bool WasSkipped { get; private init; }
 
     /// <summary>Whether records are known to wait.</summary>
-    public bool HasBacklog => Last.Behind > 0 && !IsUnverified;
+    public bool HasBacklog => Last.Behind > 0 && !IsUnverified && !MayStartAtEnd;
+
+    /// <summary>
+    /// Whether its member may have begun at its end, as librdkafka does by default. Such a member commits only in the
+    /// partitions that get a record. The first new record removes the doubt.
+    /// </summary>
+    public bool MayStartAtEnd { get; private init; }
 
     /// <summary>Whether the offsets between its position and the end need not be records.</summary>
     public bool IsUnverified => Last.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker;
@@ -48,6 +54,8 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     public bool IsUnchanged => StillSince <= FirstAt;
 
     private DateTimeOffset LastAt { get; init; } = FirstAt;
+
+    private long FirstEnd { get; init; } = Last.End;
 
     private int MovesInARow { get; init; }
 
@@ -67,12 +75,15 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
         // Any tool can acknowledge entries or move an offset, so a stuck reader must prove that its consumer is back.
         var isWorking = reader.Pending is null || part.Delivered != Last.Delivered || movesInARow == SteadyMoves;
         var isOwnMove = hasMoved && (!IsStuck || (isWorking && !context.IsReset(part) && Resumes(reader, part)));
-        var hadNothing = Last.Behind == 0 || (IsUnverified && !HasUnknownAge && part.End != Last.End);
+        var isUntouched = part.Cursor == PartitionObservation.NoCommit && part.Behind > 0 && part.End == FirstEnd
+            && !reader.HasNeverCommitted && context.Stall?.Holds(part) != true;
+        var hadNothing = Last.Behind == 0 || MayStartAtEnd || (IsUnverified && !HasUnknownAge && part.End != Last.End);
         var next = this with
         {
             Last = part,
             LastAt = now,
             Arrivals = Arrivals.After(part, Last.Position, now),
+            MayStartAtEnd = isUntouched && (MayStartAtEnd || part.Consumer is not null),
             MovesInARow = movesInARow,
             HasMovedWhileStuck = IsStuck && (HasMovedWhileStuck || hasMoved),
         };

@@ -84,6 +84,11 @@ internal static class ReaderAssessor
                 && memory.Last?.Parts.Sum(part => part.End) == reader.Parts.Sum(part => part.End);
         }
 
+        if (memory.Steps is { Drains: true, FollowsPause: true })
+        {
+            return true;
+        }
+
         // A rebalance moves backlogs between the members, so the trend has no end for each of them.
         var wasRebalanced = memory.ListedAt - memory.RebalancedAt < TimeSpan.FromSeconds(TrendTrack.KeptSeconds);
         return track.MayDrain || (wasRebalanced && track.Trend?.GrowthPerSecond < 0);

@@ -89,7 +89,7 @@ internal sealed record ReaderEvidence
     {
         if (!part.IsUnverified)
         {
-            return part.Last.Caveat == SystemCaveats.MayBeTrimmed;
+            return part.MayStartAtEnd || part.Last.Caveat == SystemCaveats.MayBeTrimmed;
         }
 
         // A reader that keeps moving gets the benefit of the doubt.

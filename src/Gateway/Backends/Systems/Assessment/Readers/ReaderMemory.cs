@@ -20,6 +20,9 @@ internal sealed record ReaderMemory
     /// <summary>Null before the first observation that could be read.</summary>
     public ReaderActivity? Activity { get; private init; }
 
+    /// <inheritdoc cref="Activity"/>
+    public BacklogSteps? Steps { get; private init; }
+
     /// <summary>Null before the first observation.</summary>
     public ReaderAssessment? Last { get; init; }
 
@@ -50,9 +53,13 @@ internal sealed record ReaderMemory
             parts.Add(part.After(reader, WithBestBound(observed, part.Last), context, Track.IsInterrupted));
         }
 
+        var steps = Steps ?? new(context.Now, reader.Behind);
+        var stillSince = parts.Where(part => part.MovedAt == context.Now)
+            .Min(part => earlier.GetValueOrDefault(part.Last.Partition)?.StillSince);
         return this with
         {
             Parts = parts,
+            Steps = stillSince is null ? steps : steps.After(context.Now, reader.Behind, stillSince.Value),
             RebalancedAt = hasNewMember ? context.Now : RebalancedAt,
             HadMembers = HadMembers || (reader.ConsumerCount ?? reader.Members) > 0,
             Activity = (Activity ?? new(context.Now, null, null)).After(reader, hasChanged, context.Now),
