@@ -38,6 +38,21 @@ public sealed class RestartedGatewayTests
     }
 
     [Fact]
+    public void Wait_OfAGroupThatIsNotStuckYet_ContinuesAfterARestart()
+    {
+        var former = new SystemTracker();
+        for (var second = 0; second <= 390; second += 30)
+        {
+            Poll(former, second, Math.Min(second, 290), members: 1);
+        }
+
+        var restarted = new SystemTracker();
+
+        Assert.False(Poll(restarted, 570, position: 290, members: 1).IsStuck);
+        Assert.True(Poll(restarted, 600, position: 290, members: 1).IsStuck);
+    }
+
+    [Fact]
     public void Stall_SurvivesAReadingThatHasNotFoundItsGroupYet()
     {
         var peer = new SystemTracker();

@@ -71,9 +71,9 @@ internal static class ReaderAssessor
         return memory with { Track = track, Last = assessment };
     }
 
-    /// <summary>A raised patience can outlast a gateway. Shorter pauses end too often to be stored.</summary>
+    /// <summary>A restart must not begin the wait again. Shorter pauses end too often to be stored.</summary>
     private static bool IsShared(PartitionProgress? part, ReaderContext context) =>
-        part is not null && (part.IsStuck || context.Now - part.CountsFrom >= ObjectSettings.DefaultPatience);
+        part is not null && (part.IsStuck || context.Now - part.CountsFrom >= Pauses.Long);
 
     private static bool MayDrain(ReaderMemory memory, ReaderObservation reader, TrendTrack track)
     {
