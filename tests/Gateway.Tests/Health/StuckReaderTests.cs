@@ -128,6 +128,7 @@ public sealed class StuckReaderTests
         var (second, problem) = Assert.Single(new JudgedSystem().Play(0, 900, 30, _ => [Group(1, part)]).Fired);
 
         Assert.Equal((300, SystemCauses.NeverCommitted), (second, problem.Cause));
+        Assert.Equal("'billing' in s has never committed an offset in 'orders', and is up to 7,000 records behind.", problem.Message);
     }
 
     [Fact]

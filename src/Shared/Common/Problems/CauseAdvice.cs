@@ -32,7 +32,8 @@ internal static class CauseAdvice
         [SystemCauses.OpenTransaction] = "Find the producer with kafka-transactions.sh describe-producers. Restart it, or "
             + "abort its transaction.",
         [SystemCauses.NeverCommitted] = "Read the consumers' logs, and inspect the first record. If they keep their positions "
-            + "outside Kafka, turn the rule off for this group.",
+            + "outside Kafka, turn the rule off for this group. If they have begun at the end of a quiet topic, the alert "
+            + "ends when they commit the next record.",
         [HealthProblems.FailingJobs] = "Inspect the errors, and fix their cause. The library retries the jobs by itself.",
         [SystemCauses.RateLimited] = "Raise the rate limit, or add fewer jobs. If the workers set the limit after errors "
             + "of another service, check that service.",

@@ -95,6 +95,11 @@ internal static partial class ProblemSentences
         return $"{Many(objects.Count, objects.Noun)} ({string.Join(", ", names.Select(name => $"'{name}'"))}{more})";
     }
 
+    /// <summary>Kafka does not show whether such a group fails on its first record, or has begun at the end.</summary>
+    private static string OfUncommitted(ProblemObject about, LagEvidence lag, Tense t) =>
+        $"'{about.Name}' in {about.System} {t.Has} never committed an offset in '{about.Reads}', "
+        + $"and {t.Is} up to {Many(lag.Behind, "record")} behind.";
+
     private static string OfLag(string kind, ProblemObject about, LagEvidence lag, Tense t)
     {
         var reader = $"'{about.Name}' in {about.System}";

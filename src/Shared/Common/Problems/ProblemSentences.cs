@@ -44,6 +44,7 @@ internal static partial class ProblemSentences
             { Application: { } application } => OfApplication(kind, name, application, tense),
             { Gateway: { } gateway } => OfGateway(kind, name, gateway, tense),
             { System: { } system } => OfSystem(kind, problem.Object, system, tense),
+            { Lag: { HasNeverCommitted: true, OpenTransactionAt: null } lag } => OfUncommitted(problem.Object, lag, tense),
             { Lag: { } lag } => OfLag(kind, problem.Object, lag, tense),
             { Jobs: { } jobs } => OfJobs(kind, problem.Object, jobs, tense),
             { Series: { } series } => OfSeries(problem.Object, series, tense),

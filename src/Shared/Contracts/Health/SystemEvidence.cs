@@ -124,6 +124,10 @@ public sealed record LagEvidence
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksCommit { get; init; }
 
+    /// <summary>Whether no partition has a committed offset. The lag is then an upper bound.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasNeverCommitted { get; init; }
+
     /// <summary>The first offset of an open transaction that blocks the group in <c>partition</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? OpenTransactionAt { get; init; }

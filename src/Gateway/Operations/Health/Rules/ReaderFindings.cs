@@ -35,13 +35,14 @@ internal static class ReaderFindings
             HasLostRecords = row.Lost > 0,
             Lost = row.Lost,
             LacksCommit = row.Caveats?.Contains(SystemCaveats.NoCommit) == true,
+            HasNeverCommitted = assessed.Reader.HasNeverCommitted,
             OpenTransactionAt = assessed.Reader.Members == 0 ? null : stuck?.Last.OpenTransactionAt,
             Partition = stuck?.Last.OpenTransactionAt is null ? null : stuck.Last.Partition,
             RegularPauseSeconds = RegularPauseOf(stuck, facts.Now),
         };
         return new(target, new() { Lag = evidence }, row.Behind + (row.Lost ?? 0), stuck?.CountsFrom)
         {
-            Cause = CauseOf(evidence, assessed),
+            Cause = CauseOf(evidence),
             IsValueAtLeast = row.IsCountCapped,
             Activity = assessed.Activity,
             BeganAt = StopOf(stuck, row.LastReadAt),
@@ -73,11 +74,11 @@ internal static class ReaderFindings
     private static string StateOf(SystemLag row, AlertView? alert) =>
         alert?.Problem.Evidence.Lag?.State == SystemStates.Stopped ? SystemStates.Stopped : row.State;
 
-    private static string? CauseOf(LagEvidence evidence, ReaderAssessment assessed) => evidence switch
+    private static string? CauseOf(LagEvidence evidence) => evidence switch
     {
         { HasLostRecords: true } => SystemCauses.RecordsLost,
         { OpenTransactionAt: not null } => SystemCauses.OpenTransaction,
-        _ when assessed.Reader.HasNeverCommitted => SystemCauses.NeverCommitted,
+        { HasNeverCommitted: true } => SystemCauses.NeverCommitted,
         _ => null,
     };
 
