@@ -100,6 +100,18 @@ public class TimelinePageTests : ConsoleContext
     }
 
     [Fact]
+    public void Timeline_ConflictsOfTwoRegionsWithOneId_AreEachShownOnce()
+    {
+        var first = new EventView(7, Examples.Now, "system.conflict.detected", "warning", "orders/1", "A conflict.");
+        var second = first with { Subject = "orders/2" };
+        var list = Render<Components.Controls.Timeline>(given => given.Add(each => each.Items, [Stopped]));
+
+        list.Render(given => given.Add(each => each.Items, [first, second, Stopped, Stopped]));
+
+        Assert.Equal(3, list.FindAll("[data-testid=event-row]").Count);
+    }
+
+    [Fact]
     public void Page_AllRegions_AreOneTimeline_BackToWhereOneHasMore()
     {
         ShowRegions();
