@@ -10,10 +10,11 @@ namespace Quorate.Node;
 /// <summary>How one node runs.</summary>
 public sealed record NodeOptions
 {
-    /// <summary>During bulk writes, the election timeout grows by this multiple of its minimum, up to <see cref="MaxBusyGraceMs"/>.</summary>
-    private const int BusyGraceTimeouts = 8;
-
-    private const int MaxBusyGraceMs = 2000;
+    /// <summary>
+    /// Observed pauses lengthen the election timeout by at most this multiple of its minimum. With the default
+    /// timeouts, a follower then waits for 1 to 1.25 s.
+    /// </summary>
+    private const int MaxGraceTimeouts = 3;
 
     public required string Id { get; init; }
 
@@ -122,7 +123,7 @@ public sealed record NodeOptions
             HeartbeatTicks = HeartbeatMs / TickMs,
             ElectionTicksMin = ElectionTimeoutMinMs / TickMs,
             ElectionTicksMax = ElectionTimeoutMaxMs / TickMs,
-            BusyGraceTicks = Math.Min(BusyGraceTimeouts * ElectionTimeoutMinMs, MaxBusyGraceMs) / TickMs,
+            MaxGraceTicks = MaxGraceTimeouts * ElectionTimeoutMinMs / TickMs,
             LeaseReads = LeaseReads,
         }),
         founders,

@@ -36,6 +36,9 @@ internal sealed class Progress(NodeId id, LogIndex next)
     /// <summary>Whether it had answered by the last check.</summary>
     public bool WasActive { get; set; }
 
+    /// <summary>When it last answered, by the leader's stopwatch; null before its first answer.</summary>
+    public long? HeardAtMs { get; set; }
+
     /// <summary>What it said of its machine with its last answer to a heartbeat.</summary>
     public MemberReport Report { get; set; }
 

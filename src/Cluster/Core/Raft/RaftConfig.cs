@@ -22,8 +22,8 @@ public sealed record RaftConfig
     /// <summary>Longest election timeout; more than <see cref="ElectionTicksMin"/>, so that candidates do not stay in step.</summary>
     public int ElectionTicksMax { get; init; } = 50;
 
-    /// <summary>Ticks that are added to the election timeout and to the leader's quorum check during bulk writes.</summary>
-    public int BusyGraceTicks { get; init; }
+    /// <summary>The most ticks that observed pauses add to the election timeout and to the quorum check.</summary>
+    public int MaxGraceTicks { get; init; }
 
     /// <summary>Entries in one append; at least 1.</summary>
     public int MaxAppendEntries { get; init; } = 1024;

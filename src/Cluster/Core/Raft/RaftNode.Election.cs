@@ -26,8 +26,7 @@ public sealed partial class RaftNode
     /// </summary>
     public void ConnectionLost(NodeId peer)
     {
-        // Load explains silence, but not a closed connection.
-        _recentBytes = peer == Leader ? 0 : _recentBytes;
+        AbandonTransferTo(peer);
         if (Role == RaftRole.Leader || peer != Leader || peer.IsNone || _config.LeaseReads || !MayStand || _earlyCampaignIn > 0)
         {
             return;
@@ -54,7 +53,7 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Stands for election now, without asking first whether it would win: an operator wants it.</summary>
+    /// <summary>Stands for election now, without a pre-vote. See also <see cref="RequestElection"/>.</summary>
     /// <returns>
     /// False when this node leads, has no vote, or, with <see cref="RaftConfig.LeaseReads"/>, may not break the lease of a leader.
     /// </returns>
@@ -157,6 +156,7 @@ public sealed partial class RaftNode
         {
             Term = term;
             VotedFor = NodeId.None;
+            _requestedTicks = 0;
         }
 
         Role = RaftRole.Follower;
@@ -187,6 +187,7 @@ public sealed partial class RaftNode
         Leader = leader;
         _electionElapsed = 0;
         _earlyCampaignIn = -1;
+        ObserveLeaderGap();
         NoteLeader(lease);
     }
 
@@ -228,6 +229,7 @@ public sealed partial class RaftNode
         Leader = NodeId.None;
         Term = Term.Next;
         VotedFor = Id;
+        _requestedTicks = 0;
         _earlyCampaignIn = -1;
         ResetElectionTimer();
         _votes.Clear();
@@ -311,9 +313,11 @@ public sealed partial class RaftNode
     /// A voter, or one until the newest configuration in the log, as long as that is not known to be committed: this node may be the
     /// only one that has it, and the others cannot elect anybody with a shorter log (dissertation §4.2.2). Its own vote does not count.
     /// </summary>
-    private bool MayStand =>
+    private bool HasStanding =>
         Membership.IsVoter(Id)
         || (_config.Rules.LeavingVoterStands && _memberships.Count > 1 && _memberships[^1].Index > CommitIndex && _memberships[^2].Value.IsVoter(Id));
+
+    private bool MayStand => HasStanding && !_isRetiring;
 
     private bool Granted(NodeId node) => _votes.TryGetValue(node, out var granted) && granted;
 

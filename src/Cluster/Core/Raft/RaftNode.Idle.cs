@@ -18,11 +18,17 @@ public sealed partial class RaftNode
             }
         }
 
-        return TransferTarget.IsNone ? Math.Min(_config.HeartbeatTicks - _heartbeatElapsed, _config.ElectionTicksMin - _electionElapsed) : 0;
+        if (!TransferTarget.IsNone || _isRetiring)
+        {
+            return 0;
+        }
+
+        return Math.Min(_config.HeartbeatTicks - _heartbeatElapsed, _config.ElectionTicksMin - _electionElapsed);
     }
 
     /// <summary>Once a heartbeat is missing, every tick counts, so that the status shows the silence without delay.</summary>
-    private int TicksUntilFollowerActs() => Role != RaftRole.Follower || Leader.IsNone || _earlyCampaignIn > 0
+    private int TicksUntilFollowerActs() =>
+        Role != RaftRole.Follower || Leader.IsNone || _earlyCampaignIn > 0 || _requestedTicks > 0
         ? 0
         : (int)Math.Min((5 * _config.HeartbeatTicks / 2) - _ticksSinceLeader, _electionTimeout - _electionElapsed);
 }

@@ -69,7 +69,6 @@ public sealed partial class RaftNode
     {
         var entry = new Entry(Term, _log.LastIndex.Next, NextTime(), kind, data) { OwnLease = NextLease() };
         _log.Append(entry);
-        NoteLoad(entry);
         _uncommittedBytes += entry.Size;
         NoteMembership(entry);
     }

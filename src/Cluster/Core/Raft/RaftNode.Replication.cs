@@ -223,7 +223,6 @@ public sealed partial class RaftNode
             }
 
             _log.Append(entry);
-            NoteLoad(entry);
             NoteMembership(entry);
         }
 
@@ -260,7 +259,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        progress.RecentlyActive = true;
+        HearMember(progress);
         if (response.Accepted)
         {
             if (progress.Acknowledge(response.Index))
@@ -300,7 +299,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        progress.RecentlyActive = true;
+        HearMember(progress);
         progress.Report = response.Report;
         HearClock(response.From, response.Report);
         ConfirmRound(progress, response.ReadRound);

@@ -121,7 +121,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        progress.RecentlyActive = true;
+        HearMember(progress);
         if (progress.State != ProgressState.Snapshot)
         {
             return;

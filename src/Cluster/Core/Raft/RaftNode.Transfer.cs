@@ -5,6 +5,7 @@ public sealed partial class RaftNode
 {
     private NodeId _transferTarget = NodeId.None;
     private int _transferElapsed;
+    private bool _isRetiring;
 
     /// <summary>Whether leadership is being handed over right now, and to whom.</summary>
     public NodeId TransferTarget => _transferTarget;
@@ -40,9 +41,52 @@ public sealed partial class RaftNode
         return true;
     }
 
+    /// <summary>
+    /// Prepares an orderly stop. This node still votes, but it no longer stands. While it leads, it keeps trying to
+    /// transfer leadership.
+    /// </summary>
+    public void Retire()
+    {
+        _isRetiring = true;
+        _requestedTicks = 0;
+        SeekSuccessor();
+    }
+
     private void TickTransfer()
     {
         if (!_transferTarget.IsNone && ++_transferElapsed >= _config.ElectionTicksMax)
+        {
+            EndTransfer();
+        }
+
+        SeekSuccessor();
+    }
+
+    private void SeekSuccessor()
+    {
+        if (_isRetiring && _transferTarget.IsNone)
+        {
+            TransferLeadership(NodeId.None);
+        }
+    }
+
+    /// <summary>The connection to a member has closed, so the member cannot take over until it answers again.</summary>
+    private void AbandonTransferTo(NodeId peer)
+    {
+        if (!_isRetiring)
+        {
+            return;
+        }
+
+        foreach (var progress in _progress.Values)
+        {
+            if (progress.Id.Name == peer.Name)
+            {
+                progress.RecentlyActive = false;
+            }
+        }
+
+        if (_transferTarget.Name == peer.Name)
         {
             EndTransfer();
         }
@@ -61,9 +105,9 @@ public sealed partial class RaftNode
 
     private void OnTimeoutNow()
     {
-        if (Role != RaftRole.Leader && Membership.IsVoter(Id))
+        if (Role != RaftRole.Leader && Membership.IsVoter(Id) && !_isRetiring)
         {
-            StartElection(ElectionCause.Transfer, force: true);
+            StartElection(_requestedTicks > 0 ? ElectionCause.Operator : ElectionCause.Transfer, force: true);
         }
     }
 }

@@ -17,12 +17,13 @@ public enum RaftRole : byte
 /// <list type="bullet">
 /// <item>Admission: what is not believed.</item>
 /// <item>Election: timeouts, pre-vote, votes, becoming leader, stepping down.</item>
-/// <item>Load: longer timeouts during bulk writes.</item>
+/// <item>Patience: longer timeouts after observed pauses.</item>
 /// <item>Replication: proposals, appends, windows, commit.</item>
 /// <item>Reads: ReadIndex rounds and leases.</item>
 /// <item>Membership: joint changes, learners.</item>
 /// <item>Snapshots: compaction and chunked installation.</item>
 /// <item>Transfer: handing leadership over.</item>
+/// <item>RequestedElection: elections that an operator starts.</item>
 /// <item>Clocks: the two times of an entry.</item>
 /// </list>
 /// </remarks>
@@ -46,6 +47,8 @@ public sealed partial class RaftNode
         _log = new RaftLog(restored.Snapshot, restored.Entries);
         _lease = new LeaseClock((long)config.ElectionTicksMin * config.TickMs);
         _leaderless = new LeaderlessClock((long)config.ElectionTicksMax * config.TickMs);
+        _patience = new Patience(
+            (long)config.ElectionTicksMin * config.TickMs, (long)config.MaxGraceTicks * config.TickMs);
         _memberships.Add((restored.Snapshot.Index, restored.Snapshot.Membership));
         foreach (var entry in restored.Entries)
         {
@@ -99,7 +102,6 @@ public sealed partial class RaftNode
     /// <summary>One unit of time has passed.</summary>
     public void Tick()
     {
-        TickLoad();
         if (Role == RaftRole.Leader)
         {
             TickLeader();
@@ -107,6 +109,7 @@ public sealed partial class RaftNode
         else
         {
             TickFollower();
+            TickRequestedElection();
         }
     }
 
@@ -126,6 +129,9 @@ public sealed partial class RaftNode
 
         switch (message)
         {
+            case VoteRequest { PreVote: true, Force: true } request when Role == RaftRole.Leader:
+                TransferLeadership(request.From);
+                break;
             case VoteRequest vote:
                 OnVoteRequest(vote);
                 break;

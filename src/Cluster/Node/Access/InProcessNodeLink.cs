@@ -75,7 +75,7 @@ public sealed class InProcessNodeLink : INodeLink, ILogSubscriber, IProposalSend
     public Task CampaignAsync(CancellationToken cancel) =>
         _node.Host?.AskAsync(raft =>
         {
-            raft.Campaign();
+            raft.RequestElection();
             return true;
         }).WaitAsync(cancel) ?? Task.CompletedTask;
 

@@ -201,7 +201,7 @@ internal sealed class ClientSession : IProposalSender
             case ClientRequest.Campaign campaign:
                 AnswerLater(campaign.Number, node =>
                 {
-                    node.Campaign();
+                    node.RequestElection();
                     return true;
                 });
                 break;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Quorate.Node.Clients;
@@ -11,7 +10,10 @@ namespace Quorate.Node.Commands;
 internal static class RunCommand
 {
     /// <summary>How long a leader that stops may take to hand leadership over.</summary>
-    private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long the former leader then waits for its successor to win.</summary>
+    private static readonly TimeSpan ElectionTime = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Closing a connection can discard a report that has not been sent yet.</summary>
     private static readonly TimeSpan AnnouncementTime = TimeSpan.FromMilliseconds(100);
@@ -71,16 +73,23 @@ internal static class RunCommand
     // A planned stop needs no election timeout: the best follower stands at once.
     private static void HandLeadershipOver(QuorateNode node)
     {
-        if (node.Host is not { Status.Role: RaftRole.Leader } host)
+        if (node.Host is not { } host)
         {
             return;
         }
 
-        var started = Stopwatch.GetTimestamp();
-        var asked = host.AskAsync(raft => raft.TransferLeadership(NodeId.None));
-        if (asked.Wait(HandOverLimit) && asked.Result)
+        var retiring = host.AskAsync(raft =>
         {
-            SpinWait.SpinUntil(() => host.Status.Role != RaftRole.Leader, HandOverLimit - Stopwatch.GetElapsedTime(started));
+            raft.Retire();
+            return raft.Role is RaftRole.Leader or RaftRole.Candidate && raft.Membership.Voters.Count > 1;
+        });
+        if (!retiring.Wait(HandOverLimit) || !retiring.Result)
+        {
+            return;
         }
+
+        // The successor can need this node's vote. Without a quorum, no successor appears.
+        SpinWait.SpinUntil(() => host.Status.Role == RaftRole.Follower, HandOverLimit);
+        SpinWait.SpinUntil(() => !host.Status.Leader.IsNone, ElectionTime);
     }
 }

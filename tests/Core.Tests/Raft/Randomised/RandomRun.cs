@@ -69,6 +69,7 @@ internal sealed class RandomRun
             (4, Change),
             (3, LoseConnection),
             (1, node => _cluster.Act(node, raft => raft.Campaign())),
+            (1, node => _cluster.Act(node, raft => raft.RequestElection())),
         ];
 
         // Each run leaves some kinds of trouble out and overdoes others: combinations that an even mixture would never reach.

@@ -1,0 +1,34 @@
+namespace Quorate.Core.Raft;
+
+/// <summary>Feeds <see cref="Patience"/>: a follower observes its leader, and a leader observes its voters.</summary>
+public sealed partial class RaftNode
+{
+    private readonly Patience _patience;
+
+    /// <summary>The term in which this node last heard from a leader other than itself.</summary>
+    private Term _followedTerm;
+
+    private int GraceTicks => (int)(_patience.GraceMs(StopwatchMs) / _config.TickMs);
+
+    private void ObserveLeaderGap()
+    {
+        // The silence before a new leader's first message is a failover, and not a pause.
+        if (_followedTerm == Term)
+        {
+            _patience.Observe(StopwatchMs - _leaderHeardAtMs, StopwatchMs);
+        }
+
+        _followedTerm = Term;
+    }
+
+    private void HearMember(Progress progress)
+    {
+        if (progress.HeardAtMs is { } heardAtMs && Membership.IsVoter(progress.Id))
+        {
+            _patience.Observe(StopwatchMs - heardAtMs, StopwatchMs);
+        }
+
+        progress.HeardAtMs = StopwatchMs;
+        progress.RecentlyActive = true;
+    }
+}

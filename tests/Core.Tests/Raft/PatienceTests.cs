@@ -1,0 +1,87 @@
+using Quorate.Core.Raft;
+using Quorate.Core.Tests.Raft.Harness;
+
+namespace Quorate.Core.Tests.Raft;
+
+/// <summary>Nodes tolerate pauses like those that they have observed, and no others.</summary>
+public sealed class PatienceTests
+{
+    /// <summary>The longest election timeout and an election.</summary>
+    private const int UsualFailoverMs = 550;
+
+    private readonly TimedCluster _cluster = new();
+
+    [Fact]
+    public void Writes_WithoutPauses_DoNotDelayAFailover()
+    {
+        for (var i = 0; i < 200; i++)
+        {
+            _cluster.Write(bytes: 100_000);
+            _cluster.Pass(10);
+        }
+
+        Assert.InRange(_cluster.FreezeLeaderUntilReplaced(), 200, UsualFailoverMs);
+    }
+
+    [Fact]
+    public void LeadersPause_AfterAShorterOne_CausesNoElection()
+    {
+        var term = _cluster.Leader.Raft!.Term;
+
+        _cluster.Freeze(180, _cluster.Leader);
+        _cluster.Freeze(650, _cluster.Leader);
+
+        Assert.Equal(term, _cluster.Leader.Raft!.Term);
+    }
+
+    [Fact]
+    public void FollowersPause_AfterAShorterOne_DoesNotDeposeTheLeader()
+    {
+        var term = _cluster.Leader.Raft!.Term;
+
+        _cluster.Freeze(180, _cluster.Followers);
+        _cluster.Freeze(650, _cluster.Followers);
+
+        Assert.Equal(term, _cluster.Leader.Raft!.Term);
+    }
+
+    [Fact]
+    public void Patience_EndsAtFourTimesTheShortestTimeout()
+    {
+        _cluster.Freeze(180, _cluster.Leader);
+        _cluster.Freeze(650, _cluster.Leader);
+
+        Assert.InRange(_cluster.FreezeLeaderUntilReplaced(), 900, 1300);
+    }
+
+    [Fact]
+    public void Pause_IsForgottenAfterAMinute()
+    {
+        _cluster.Freeze(180, _cluster.Leader);
+
+        _cluster.Pass(60_000);
+
+        Assert.InRange(_cluster.FreezeLeaderUntilReplaced(), 200, UsualFailoverMs);
+    }
+
+    [Fact]
+    public void Failover_DoesNotDelayTheNextOne()
+    {
+        for (var i = 0; i < 5; i++)
+        {
+            Assert.InRange(_cluster.FreezeLeaderUntilReplaced(), 200, UsualFailoverMs);
+            _cluster.Pass(200);
+        }
+    }
+
+    [Fact]
+    public void OutageOfAFollower_IsNotLearned()
+    {
+        foreach (var follower in _cluster.Followers)
+        {
+            _cluster.Freeze(5000, follower);
+        }
+
+        Assert.InRange(_cluster.FreezeLeaderUntilReplaced(), 200, UsualFailoverMs);
+    }
+}
