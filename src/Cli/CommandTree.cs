@@ -1,3 +1,4 @@
+using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 
 namespace Quorate.Cli;
@@ -5,7 +6,7 @@ namespace Quorate.Cli;
 /// <summary>All commands and options of <c>quorate</c>.</summary>
 internal static class CommandTree
 {
-    /// <summary>In the order of the help.</summary>
+    /// <summary>In the order of the help. <see cref="GroupedHelpAction"/> names those of Byzantine mode.</summary>
     public static readonly Dictionary<string, Func<Command>> Commands = new()
     {
         ["dev"] = SetupCommands.Dev,
@@ -42,6 +43,7 @@ internal static class CommandTree
     public static RootCommand Create()
     {
         var root = new RootCommand("Command-line client for Quorate: locks, elections, keys, queues and cluster administration.");
+        root.Options.OfType<HelpOption>().Single().Action = new GroupedHelpAction();
         AddOptions(root);
         foreach (var create in Commands.Values)
         {
