@@ -25,6 +25,7 @@ internal sealed partial class KafkaTopics(KafkaClient kafka)
 {
     public const int PartitionsPerRequest = 2000;
 
+    /// <summary>About this many of the newest records show the format of a topic that has no subject.</summary>
     private const int SampleSize = 100;
 
     /// <summary>Check a name before it is sent: the native library would cut it at a zero byte, and so address another topic.</summary>

@@ -16,9 +16,16 @@ internal static class TrendJudge
     /// <summary>A few messages come and go by chance.</summary>
     private const int MinBacklog = 5;
 
+    /// <summary>Shorter than <see cref="MinRise"/>, so that a recovery shows soon.</summary>
     private const int MinFall = 20;
+
+    /// <summary>One interval of the track. Closer readings show no pace.</summary>
     private const int MinStep = 10;
+
+    /// <summary>Rates and the predicted end follow the last minute, which has two polls even without a viewer.</summary>
     private const int RateSpan = 60;
+
+    /// <summary>A slow drift takes several swings to exceed the tolerance, so fewer low points are not steady.</summary>
     private const int MinSteadyLows = 6;
 
     /// <summary>A restart of the gateway is shorter, so that it changes no statement.</summary>

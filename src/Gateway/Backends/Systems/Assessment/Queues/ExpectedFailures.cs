@@ -18,7 +18,10 @@ internal sealed record ExpectedFailures(IReadOnlyList<string> Errors, DateTimeOf
 
     private const int MaxKept = 20_000;
 
+    /// <summary>The failures of this time are compared with those of each equally long time in the history.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(5);
+
+    /// <summary>The window is shorter while the errors are new, because no longer history exists yet.</summary>
     private static readonly TimeSpan MinWindow = TimeSpan.FromMinutes(1);
 
     /// <summary>It includes the last run of a nightly job.</summary>
