@@ -23,10 +23,13 @@ internal sealed record BenchOptions(
     [
         "queues", "raft", "snapshot", "longqueue", "blobs", "regions", "flood", "signin", "tls", "archive", "engine", "observing", "workflows",
         "procedures", "ledger", "byzantine", "kafka", "redis", "discovery", "kafka-groups", "jobs", "opening", "celery", "past",
-        "watching", "retries", "objects",
+        "watching", "retries", "objects", "stability",
     ];
 
     private static readonly string[] Parts = [.. DefaultParts, .. OtherParts, "earlier"];
+
+    /// <summary>The length of each load of the part <c>stability</c>.</summary>
+    public int StabilitySeconds { get; private init; }
 
     public static string Help => $"""
         Measures Quorate and its peers (etcd, RabbitMQ, Redis, rsync, DotNext.Net.Cluster) side by side on this machine.
@@ -39,7 +42,7 @@ internal sealed record BenchOptions(
                                 others: {string.Join(' ', OtherParts)}
           --all                 run all parts
           --rounds N            rounds per row, 1 to 1000 (default 3)
-          --seconds N           seconds per round, 1 to 600 (default 2)
+          --seconds N           seconds per round, 1 to 600 (default 2); for stability, per load (default 600)
           --earlier DIR         include an earlier version in the default parts. DIR is its checkout, built with
                                 dotnet build -c Release. --only earlier means writes, locks and failover
           --cli FILE            also time this quorate command, such as the released file; repeatable
@@ -110,7 +113,10 @@ internal sealed record BenchOptions(
         var scratch = Path.Combine(repository, "artifacts", "bench");
         return new BenchOptions(
             quick, only, rounds ?? (quick ? 2 : 3), seconds ?? (quick ? 1 : 2), quick ? 3 : 5, cli,
-            Path.GetFullPath(data ?? scratch), earlier, Path.GetFullPath(output ?? scratch));
+            Path.GetFullPath(data ?? scratch), earlier, Path.GetFullPath(output ?? scratch))
+        {
+            StabilitySeconds = seconds ?? (quick ? 15 : 600),
+        };
     }
 
     private static string Value(string[] arguments, ref int i) =>

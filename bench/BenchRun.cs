@@ -75,6 +75,8 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await PartAsync("blobs", BlobPart.Title, () => BlobPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("regions", RegionPart.Title, () => RegionPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("flood", "Memory under a flood", () => FloodAsync(workspace, cancel), cancel);
+        await PartAsync(
+            "stability", StabilityPart.Title, () => StabilityPart.MeasureAsync(workspace, options, cancel), cancel);
         return Report("in all");
     }
 
@@ -93,7 +95,8 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await PartAsync("locks", "Locks", () => lineup.KeepBusyAsync(() => throughput.LocksAsync(cancel), cancel), cancel);
         await PartAsync("batch", "Batches", () => lineup.KeepBusyAsync(() => throughput.BatchesAsync(cancel), cancel), cancel);
         await PartAsync("cli", CliPart.Title, () => CliPart.MeasureAsync(lineup, versions, options, cancel), cancel);
-        await PartAsync("failover", "Failover", () => parts.FailoverAsync(cancel), cancel);
+        await PartAsync(
+            "failover", FailoverPart.Title, () => FailoverPart.MeasureAsync(lineup, versions[0], options, cancel), cancel);
         await PartAsync("subscribers", "Live subscribers", () => waiting.SubscribersAsync(cancel), cancel);
         await PartAsync("contention", "Contended lock", () => waiting.ContentionAsync(cancel), cancel);
     }

@@ -127,28 +127,4 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
             [$"Values of 1 MB that overwrite four keys, {2 * options.Seconds} s per stage, from clients on this machine that never wait. Memory is resident, of all processes of the system together."],
             new Table(["System", "Stage", "Clients", "Accepted/s", "429/s", "Other outcomes", "Most in the first half, MB", "Most, MB"], rows));
     }
-
-    public async Task<Section> FailoverAsync(CancellationToken cancel)
-    {
-        var (etcd, cluster) = (lineup.Etcd, lineup.Clusters[0]);
-        IFailoverPeer[] peers = [etcd, .. lineup.Clusters];
-        var killed = await Failover.MeasureAsync(peers, options.Failovers, LeaderFailure.Killed, cancel);
-        var frozen = await Failover.MeasureAsync(peers, options.Failovers, LeaderFailure.Frozen, cancel);
-        var loaded = await Failover.MeasureAsync(peers, options.Failovers, LeaderFailure.FrozenUnderLoad, cancel);
-        return new Section(
-            "Failover",
-            [
-                Compare("SIGKILL", killed, Targets.Failover),
-                Compare("SIGSTOP", frozen, null),
-                Compare("SIGSTOP under load", loaded, null),
-            ],
-            [
-                $"{options.Failovers} leaders killed in each cluster, taking turns, each after the one before had come back and caught up.",
-                $"As many were then frozen, and as many after {Failover.LoadTime.TotalSeconds:0} s of writes by {WriteLoad.Clients} clients.",
-            ],
-            Failover.Details([.. killed.Values, .. frozen.Values, .. loaded.Values]));
-
-        Comparison Compare(string signal, IReadOnlyDictionary<IFailoverPeer, Failover> results, double? target) => new(
-            $"Failover, {signal} to next acknowledged write", cluster.Name, "ms", results[etcd].Times, results[cluster].Times, true, target);
-    }
 }

@@ -48,7 +48,7 @@ internal static class RaftPart
         }
 
         var killed = await Failover.MeasureAsync([library, quorate], options.Failovers, LeaderFailure.Killed, cancel);
-        var failovers = killed.ToDictionary(failover => failover.Key, failover => failover.Value.Times);
+        var failovers = killed.ToDictionary(failover => failover.Peer, failover => failover.Times);
         rows.Add(Row("Consensus alone, SIGKILL to next acknowledged write", "ms", failovers[library], failovers[quorate], true, quorate.Name));
         foreach (var (cluster, figures) in failovers)
         {

@@ -5,13 +5,18 @@ using Quorate.Bench.Report;
 namespace Quorate.Bench.Measure;
 
 /// <summary>
-/// From SIGKILL or SIGSTOP of the leader to the next acknowledged write. A write is started every few milliseconds, whether or not earlier ones have
+/// From a <see cref="LeaderFailure"/> to the next acknowledged write. A write is started every few milliseconds, whether or not earlier ones have
 /// been answered, so that neither side pays for a request that was lost with the dead leader.
 /// </summary>
 internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
 {
     /// <summary>How long the load runs before the leader is frozen.</summary>
     public static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(5);
+
+    public static readonly TimeSpan PartitionTime = TimeSpan.FromSeconds(55);
+
+    /// <summary>The partitions of the clusters overlap, and their heals are this far apart.</summary>
+    private static readonly TimeSpan Stagger = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromMilliseconds(500);
@@ -24,18 +29,28 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
     private readonly List<double> _loads = [];
     private string? _invalid;
 
+    public IFailoverPeer Peer => peer;
+
+    public LeaderFailure Failure => failure;
+
     /// <summary>In milliseconds.</summary>
     public Figures Times => Figures.Median(_milliseconds, _invalid);
 
     /// <summary>Kills so many leaders of each cluster, taking turns.</summary>
-    public static async Task<IReadOnlyDictionary<IFailoverPeer, Failover>> MeasureAsync(
+    public static async Task<IReadOnlyList<Failover>> MeasureAsync(
         IReadOnlyList<IFailoverPeer> peers, int kills, LeaderFailure failure, CancellationToken cancel)
     {
         Progress.Say($"  {failure}: {kills} leaders of each cluster");
-        var failovers = peers.ToDictionary(peer => peer, peer => new Failover(peer, failure));
+        var failovers = peers.Select(peer => new Failover(peer, failure)).ToList();
         for (var i = 0; i < kills; i++)
         {
-            foreach (var failover in failovers.Values)
+            if (failure == LeaderFailure.Healed)
+            {
+                await Task.WhenAll(failovers.Select((failover, place) => failover.HealOnceAsync(place * Stagger, cancel)));
+                continue;
+            }
+
+            foreach (var failover in failovers)
             {
                 await failover.KillOnceAsync(cancel);
             }
@@ -72,11 +87,26 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
         await Task.Delay(Settle, cancel);
     }
 
+    private async Task HealOnceAsync(TimeSpan delay, CancellationToken cancel)
+    {
+        var network = ((INetworkPeer)peer).Network!;
+        var writers = peer.WritersWithout("");
+        await Task.Delay(delay, cancel);
+        await Task.WhenAll(writers.Select(write => write(cancel)));
+        await network.CutAsync();
+        await Task.Delay(PartitionTime, cancel);
+        var started = Stopwatch.GetTimestamp();
+        await network.HealAsync();
+        _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+        _loads.Add(0);
+        await Task.Delay(Settle, cancel);
+    }
+
     private async Task FailAsync(Leadership leader, CancellationToken cancel)
     {
         var writers = peer.WritersWithout(leader.Node);
         await Task.WhenAll(writers.Select(write => write(cancel)));
-        var isLoaded = failure == LeaderFailure.FrozenUnderLoad;
+        var isLoaded = failure is LeaderFailure.FrozenUnderLoad or LeaderFailure.CutOffUnderLoad;
         await using var load = new WriteLoad(writers, isLoaded ? WriteLoad.Clients : 0);
         if (isLoaded)
         {
@@ -93,6 +123,14 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
         {
             peer.Kill(leader.Node);
             _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+        }
+        else if (failure == LeaderFailure.CutOffUnderLoad)
+        {
+            var host = ((INetworkPeer)peer).HostOf(leader.Node);
+            await host.CutAsync();
+            _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+            peer.Kill(leader.Node);
+            await host.HealAsync();
         }
         else
         {

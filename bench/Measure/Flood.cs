@@ -18,6 +18,9 @@ internal sealed class Flood(IReadOnlyList<PeerProcess> processes, Uri gateway)
     public const int FewClients = 12;
     public const int ManyClients = 10 * FewClients;
 
+    /// <summary>The stages with load.</summary>
+    public const int Stages = 3;
+
     /// <summary>Overwritten again and again, so that the state stays small.</summary>
     private const int Keys = 4;
     private const int BodyBytes = 1_000_000;

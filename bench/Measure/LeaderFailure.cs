@@ -8,6 +8,12 @@ internal enum LeaderFailure
     /// <summary>SIGSTOP in an idle cluster. Only a timeout reveals the failure.</summary>
     Frozen,
 
-    /// <summary>SIGSTOP during a <see cref="WriteLoad"/>, which makes Quorate's election timeout longer.</summary>
+    /// <summary>SIGSTOP during a <see cref="WriteLoad"/>.</summary>
     FrozenUnderLoad,
+
+    /// <summary>All packets to and from the leader are dropped during a <see cref="WriteLoad"/>.</summary>
+    CutOffUnderLoad,
+
+    /// <summary>All packets are dropped for <see cref="Failover.PartitionTime"/>. The clock starts at the heal.</summary>
+    Healed,
 }

@@ -4,7 +4,7 @@ using Quorate.Bench.Load;
 namespace Quorate.Bench.Peers;
 
 /// <summary>etcd's gRPC by hand: requests as bytes, and one member to send them to.</summary>
-internal sealed class EtcdApi(Uri address) : IDisposable
+internal sealed class EtcdApi(Uri address, Host host) : IDisposable
 {
     public const string PutPath = "/etcdserverpb.KV/Put";
     public const string RangePath = "/etcdserverpb.KV/Range";
@@ -16,7 +16,7 @@ internal sealed class EtcdApi(Uri address) : IDisposable
     /// <summary>Before each message: one byte says whether it is compressed, four its length.</summary>
     public const int FrameHeaderBytes = 5;
 
-    private readonly HttpClient _http = Http2.Client(address);
+    private readonly HttpClient _http = Http2.Client(address, host);
 
     public Uri Address { get; } = address;
 

@@ -6,7 +6,7 @@ using Quorate.Bench.Load.Clients;
 namespace Quorate.Bench.Peers;
 
 /// <summary>Three etcd processes with default settings. Load goes straight to the leader, the shortest way there is.</summary>
-internal sealed class EtcdCluster : IPeer, IFailoverPeer
+internal sealed class EtcdCluster : IPeer, INetworkPeer
 {
     private const int BufferReleases = 3;
 
@@ -19,17 +19,22 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
     private readonly Member[] _members;
     private readonly string _initialCluster;
 
-    public EtcdCluster(Workspace workspace)
+    /// <param name="prefix">Of the folders, where there are several clusters.</param>
+    public EtcdCluster(Workspace workspace, string prefix = "", TestNetwork? network = null)
     {
         _workspace = workspace;
+        Network = network;
         var ports = FreePort.Next(6);
-        _members = [.. Enumerable.Range(0, 3).Select(i => new Member($"e{i + 1}", ports[2 * i], ports[(2 * i) + 1]))];
+        _members = [.. Enumerable.Range(0, 3).Select(i =>
+            new Member($"{prefix}e{i + 1}", new Host(network, i + 1), ports[2 * i], ports[(2 * i) + 1]))];
         _initialCluster = string.Join(',', _members.Select(member => $"{member.Name}={member.PeerUrl}"));
     }
 
     public string Name => "etcd";
 
     public IReadOnlyList<PeerProcess> Processes => [.. _members.Select(member => new PeerProcess(member.Name, member.Process!.Id, true))];
+
+    public TestNetwork? Network { get; }
 
     public KeyRing Keys { get; init; } = new();
 
@@ -108,6 +113,8 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
         ];
     }
 
+    public Host HostOf(string node) => Find(node).Host;
+
     public void Kill(string node) => Find(node).Process!.Kill();
 
     public void Freeze(string node) => Find(node).Process!.Freeze();
@@ -135,15 +142,16 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
     private void Start(Member member)
     {
         var folder = _workspace.Folder(member.Name);
-        member.Process = new ChildProcess(
-            member.Name, "etcd", folder,
+        member.Process = member.Host.Start(member.Name, "etcd", folder, new Dictionary<string, string>(),
+        [
             "--name", member.Name,
             "--data-dir", Path.Combine(folder, "data"),
             "--listen-client-urls", member.ClientUrl,
             "--advertise-client-urls", member.ClientUrl,
             "--listen-peer-urls", member.PeerUrl,
             "--initial-advertise-peer-urls", member.PeerUrl,
-            "--initial-cluster", _initialCluster);
+            "--initial-cluster", _initialCluster,
+        ]);
     }
 
     private static Task AwaitAsync(Member member, Func<EtcdStatus, bool> holds, string what, CancellationToken cancel) =>
@@ -187,15 +195,17 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
 
     private Member Find(string name) => _members.Single(member => member.Name == name);
 
-    private sealed class Member(string name, int clientPort, int peerPort)
+    private sealed class Member(string name, Host host, int clientPort, int peerPort)
     {
         public string Name { get; } = name;
 
+        public Host Host { get; } = host;
+
         public string ClientUrl { get; } = $"http://127.0.0.1:{clientPort}";
 
-        public string PeerUrl { get; } = $"http://127.0.0.1:{peerPort}";
+        public string PeerUrl { get; } = $"http://{host.Address}:{peerPort}";
 
-        public EtcdApi Api { get; } = new(new Uri($"http://127.0.0.1:{clientPort}"));
+        public EtcdApi Api { get; } = new(new Uri($"http://127.0.0.1:{clientPort}"), host);
 
         public ChildProcess? Process { get; set; }
     }

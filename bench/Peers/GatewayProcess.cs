@@ -24,14 +24,19 @@ internal sealed class GatewayProcess : IDisposable
     private readonly byte[] _put = Encoding.UTF8.GetBytes($$"""{"value":"{{Workload.Value}}"}""");
 
     public GatewayProcess(Workspace workspace, string name, params IEnumerable<string> arguments)
+        : this(workspace, Host.Local, name, arguments)
+    {
+    }
+
+    public GatewayProcess(Workspace workspace, Host host, string name, IEnumerable<string> arguments)
     {
         var ports = FreePort.Next(2);
         var http = $"http://127.0.0.1:{ports[0]}";
         _address = new Uri($"http://127.0.0.1:{ports[1]}");
-        _http1 = new HttpClient { BaseAddress = new Uri(http) };
-        _http2 = Http2.Client(_address);
+        _http1 = new HttpClient(host.CreateHandler()) { BaseAddress = new Uri(http) };
+        _http2 = Http2.Client(_address, host);
         _tokenFile = arguments.Contains("Tokens") ? Path.Combine(workspace.Folder(name), "data", "admin-token") : null;
-        _process = new ChildProcess(
+        _process = host.Start(
             name, workspace.Executable("src/Gateway", "Quorate.Gateway"), workspace.Folder(name), workspace.EnvironmentOf("gateway"),
             ["--Auth:Mode", "None", .. arguments, "--urls", http, "--Gateway:Http2Urls", _address.GetLeftPart(UriPartial.Authority)]);
     }

@@ -48,4 +48,12 @@ internal interface IFailoverPeer : IAsyncDisposable
     Task RestartAsync(string node, CancellationToken cancel);
 }
 
+/// <summary>A cluster whose packets can be dropped, if it has a network.</summary>
+internal interface INetworkPeer : IFailoverPeer
+{
+    TestNetwork? Network { get; }
+
+    Host HostOf(string node);
+}
+
 internal readonly record struct Leadership(string Node, long Term);

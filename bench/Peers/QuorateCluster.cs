@@ -7,7 +7,7 @@ using Quorate.Node.Access;
 namespace Quorate.Bench.Peers;
 
 /// <summary>Three <c>quorate-node</c> processes and one gateway process, with default settings.</summary>
-internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
+internal sealed class QuorateCluster : GatewayPeer, INetworkPeer
 {
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(60);
 
@@ -29,6 +29,9 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
     /// <summary>Whether nodes and gateway speak TLS with each other.</summary>
     public bool IsEncrypted { get; init; }
 
+    /// <summary>Has a host for each node, and a fourth for the gateway. Null: all run on loopback.</summary>
+    public TestNetwork? Network { get; init; }
+
     public override string Name => _workspace.Named("3 nodes + gateway");
 
     public override IReadOnlyList<PeerProcess> Processes =>
@@ -40,7 +43,9 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
     public bool IsTakingSnapshot =>
         _ports.Keys.Any(node => Directory.EnumerateFiles(Path.Combine(_workspace.Folder(_prefix + node), "data", "snapshots"), "taking-*").Any());
 
-    private string Members => string.Join(',', _ports.Select(node => $"{node.Key}=127.0.0.1:{node.Value}"));
+    private string Members => string.Join(',', _ports.Select(node => $"{node.Key}={AddressOf(node.Key)}"));
+
+    private string SecretFile => Path.Combine(_workspace.Folder(_prefix + "secret"), "secret");
 
     private string Program => _workspace.Executable("src/Cluster/Node", "quorate-node");
 
@@ -53,12 +58,22 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
             await LocalServer.RunAsync(Program, "certs", "--out", Certificates, "--nodes", string.Join(',', _ports.Keys), "--gateways", "gateway");
         }
 
+        // A node that listens beyond loopback needs a secret.
+        if (Network is not null)
+        {
+            await File.WriteAllTextAsync(SecretFile, Guid.NewGuid().ToString(), cancel);
+        }
+
         foreach (var node in _ports.Keys)
         {
             StartNode(node);
         }
 
-        Started = new GatewayProcess(_workspace, _prefix + "gateway", ["--members", Members, .. Tls("--Cluster:Tls", "gateway"), .. GatewaySettings]);
+        Started = new GatewayProcess(_workspace, new Host(Network, _ports.Count + 1), _prefix + "gateway",
+        [
+            "--members", Members, .. Tls("--Cluster:Tls", "gateway"), .. Secret("--Cluster:SecretFile"),
+            .. GatewaySettings,
+        ]);
         await Started.AwaitReadyAsync(cancel);
         await Wait.UntilAsync("all nodes are healthy", CatchUpLimit, async attempt =>
         {
@@ -87,6 +102,8 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
             return true;
         },
     ];
+
+    public Host HostOf(string node) => new(Network, int.Parse(node[1..], CultureInfo.InvariantCulture));
 
     public void Kill(string node) => _nodes[node].Kill();
 
@@ -134,11 +151,17 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
 
     private string[] Tls(string option, string name) => IsEncrypted ? [option, Path.Combine(Certificates, name)] : [];
 
+    private string[] Secret(string option) => Network is null ? [] : [option, SecretFile];
+
+    private string AddressOf(string node) => $"{HostOf(node).Address}:{_ports[node]}";
+
     private void StartNode(string node)
     {
         var folder = _workspace.Folder(_prefix + node);
-        _nodes[node] = new ChildProcess(
-            node, Program, folder, _workspace.EnvironmentOf("node"),
-            ["--id", node, "--listen", $"127.0.0.1:{_ports[node]}", "--peers", Members, "--data", Path.Combine(folder, "data"), .. Tls("--tls", node)]);
+        _nodes[node] = HostOf(node).Start(node, Program, folder, _workspace.EnvironmentOf("node"),
+        [
+            "--id", node, "--listen", AddressOf(node), "--peers", Members, "--data", Path.Combine(folder, "data"),
+            .. Tls("--tls", node), .. Secret("--secret-file"),
+        ]);
     }
 }

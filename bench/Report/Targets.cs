@@ -9,6 +9,7 @@ internal static class Targets
     public const double Batches = 6;
     public const double Memory = 1;
     public const double Failover = 10;
+    public const double SilentFailover = 2;
     public const double Locks = 6;
     public const double Queue = 3;
 

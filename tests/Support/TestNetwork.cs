@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace Quorate.Gateway.Tests.Partitions;
+namespace Quorate.Testing;
 
 /// <summary>
 /// Hosts in network namespaces of their own, around one router. The router drops packets, so the hosts see silence:
@@ -13,7 +13,7 @@ internal sealed class TestNetwork : IAsyncDisposable
 {
     private const int NetworkNamespace = 0x40000000; // CLONE_NEWNET
 
-    private static readonly string Ip = File.Exists("/usr/sbin/ip") ? "/usr/sbin/ip" : "ip";
+    public static readonly string Ip = File.Exists("/usr/sbin/ip") ? "/usr/sbin/ip" : "ip";
 
     private readonly string _prefix = $"quorate-{Guid.NewGuid():N}";
     private readonly List<string> _namespaces = [];
@@ -24,6 +24,9 @@ internal sealed class TestNetwork : IAsyncDisposable
 
     /// <summary>Environment variables for the programs that start from now on.</summary>
     public Dictionary<string, string> Variables { get; } = [];
+
+    /// <summary>The addresses of all hosts, as the value of <c>no_proxy</c>.</summary>
+    public string Addresses => string.Join(',', Enumerable.Range(1, _hosts).Select(AddressOf));
 
     private string Router => $"{_prefix}-router";
 
@@ -51,12 +54,33 @@ internal sealed class TestNetwork : IAsyncDisposable
 
     public Task HealAsync() => SetForwardingAsync(1);
 
+    /// <summary>Drops all packets to and from one host.</summary>
+    public async Task CutAsync(int host)
+    {
+        await SetForwardingAsync(0, $"conf/host{host}/forwarding");
+        await IpAsync($"-n {Router} route add blackhole {AddressOf(host)}/32");
+    }
+
+    public async Task HealAsync(int host)
+    {
+        await IpAsync($"-n {Router} route delete blackhole {AddressOf(host)}/32");
+        await SetForwardingAsync(1, $"conf/host{host}/forwarding");
+    }
+
+    /// <summary>The arguments that make <see cref="Ip"/> run the following command on a host.</summary>
+    public string[] Enter(int host) => ["netns", "exec", NameOf(host)];
+
     /// <summary>A socket belongs to the namespace of the thread that creates it.</summary>
     public Socket CreateSocket(int host) => Task.Factory.StartNew(
         () =>
         {
             using var file = File.OpenHandle($"/run/netns/{NameOf(host)}");
-            Assert.Equal(0, SetNamespace((int)file.DangerousGetHandle(), NetworkNamespace));
+            var result = SetNamespace((int)file.DangerousGetHandle(), NetworkNamespace);
+            if (result != 0)
+            {
+                throw new IOException($"Cannot enter the network namespace of host {host}.");
+            }
+
             return new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         },
         CancellationToken.None,
@@ -93,10 +117,10 @@ internal sealed class TestNetwork : IAsyncDisposable
     /// <summary>Runs a .NET program on a host until the network is disposed.</summary>
     public void Start(int host, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Ip, ["netns", "exec", NameOf(host), "dotnet", .. arguments])
+        var start = new ProcessStartInfo(Ip, [.. Enter(host), "dotnet", .. arguments])
         {
             RedirectStandardOutput = true,
-            Environment = { ["no_proxy"] = string.Join(',', Enumerable.Range(1, _hosts).Select(AddressOf)) },
+            Environment = { ["no_proxy"] = Addresses },
         };
         foreach (var (name, value) in Variables)
         {
@@ -152,8 +176,8 @@ internal sealed class TestNetwork : IAsyncDisposable
     }
 
     /// <summary>A router that does not forward sends no ICMP errors either.</summary>
-    private Task<string> SetForwardingAsync(int value) =>
-        LocalServer.RunAsync(Ip, "netns", "exec", Router, "sh", "-c", $"echo {value} >/proc/sys/net/ipv4/ip_forward");
+    private Task<string> SetForwardingAsync(int value, string setting = "ip_forward") =>
+        LocalServer.RunAsync(Ip, "netns", "exec", Router, "sh", "-c", $"echo {value} >/proc/sys/net/ipv4/{setting}");
 
     [DllImport("libc", EntryPoint = "setns")]
     private static extern int SetNamespace(int file, int kind);
