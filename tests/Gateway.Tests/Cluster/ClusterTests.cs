@@ -70,18 +70,9 @@ public sealed class ClusterTests(ClusterFixture cluster)
     [Fact]
     public async Task HoldElection_AllWell_BeginsANewTermOfAnotherLeader()
     {
-        var before = "";
-        Answer answer = null!;
+        var before = cluster.Leader.Id.Value;
 
-        // A concurrent write can outdate the candidate's log. It then loses, and any node can win a later term.
-        await Eventually.HoldsAsync(async () =>
-        {
-            before = cluster.Leader.Id.Value;
-            var term = cluster.Cluster.Leader!.Value.Term.Value;
-            answer = (await cluster.Api.PostAsync(Routes.Election)).Ok();
-            Assert.True(answer["term"].GetInt64() > term);
-            return answer["term"].GetInt64() == term + 1;
-        });
+        var answer = (await cluster.Api.PostAsync(Routes.Election)).Ok();
 
         Assert.NotEqual(before, answer["leader"].GetString());
         Assert.Equal("operator", (await cluster.Api.GetAsync($"{Routes.Leaders}?limit=1")).Ok()["items"][0].GetProperty("cause").GetString());

@@ -65,23 +65,38 @@ public sealed class ElectionCauseTests
     }
 
     [Fact]
-    public async Task Election_ThatAnOperatorRequested_SaysSo()
+    public async Task Election_ThatAnOperatorRequestsUnderWrites_ElectsAnotherLeaderAndSaysSo()
     {
         await using var cluster = await ClusterFixture.StartAsync();
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
-        var leaders = 1;
+        await Eventually.HoldsAsync(async () => (await client.GetClusterAsync()).FaultTolerance == 1);
+        using var stop = new CancellationTokenSource();
+        var writers = Enumerable.Range(0, 8).Select(WriteAsync).ToList();
 
-        // A concurrent write can outdate the candidate's log. It then loses, and a timeout causes a later term.
-        await Eventually.HoldsAsync(async () =>
+        for (var i = 0; i < 5; i++)
         {
-            var term = cluster.Cluster.Leader!.Value.Term.Value;
-            var elected = await client.HoldElectionAsync();
-            leaders++;
-            return elected.Term == term + 1;
-        });
+            var former = cluster.Leader.Id.Value;
 
-        await Eventually.HoldsAsync(async () => (await client.GetTimelineAsync("leader")).Total == leaders);
-        Assert.Contains("(requested by an operator)", (await client.GetTimelineAsync("leader")).Items[0].Message);
+            var elected = await client.HoldElectionAsync();
+
+            Assert.NotEqual(former, elected.Leader);
+            var term = (await client.GetLeadersAsync()).Items.Single(each => each.Term == elected.Term);
+            Assert.Equal(ElectionCauses.Operator, term.Cause);
+            await Eventually.HoldsAsync(() => cluster.Cluster.Leader?.Term.Value == elected.Term);
+        }
+
+        await stop.CancelAsync();
+        await Task.WhenAll(writers);
+        await Eventually.HoldsAsync(async () => (await client.GetTimelineAsync("leader")).Items[0].Message
+            .Contains("(requested by an operator)", StringComparison.Ordinal));
+
+        async Task WriteAsync(int writer)
+        {
+            while (!stop.IsCancellationRequested)
+            {
+                await client.PutKeyAsync($"writer/{writer}", System.Text.Json.JsonElement.Parse("1"));
+            }
+        }
     }
 }

@@ -40,6 +40,33 @@ public sealed class FailoverTests
     }
 
     [LinuxFact(Needs.Signals)]
+    public async Task Terminated_leader_transfers_leadership_under_writes()
+    {
+        using var cluster = new ProcessCluster();
+        await using var client = cluster.Client();
+        var acknowledged = new ConcurrentDictionary<string, string>();
+        using var stop = new CancellationTokenSource();
+        await client.PutAsync("first", "1");
+        var writers = Enumerable.Range(0, 8).Select(writer => WriteAsync(client, writer, acknowledged, stop.Token)).ToArray();
+
+        for (var round = 0; round < 3; round++)
+        {
+            AwaitMoreWrites(acknowledged);
+            var leader = client.AwaitLeader().Id;
+            cluster[leader].Terminate();
+            Assert.Equal(0, cluster[leader].AwaitExit());
+            cluster.Start(leader);
+            AwaitCaughtUp(client, leader);
+        }
+
+        await stop.CancelAsync();
+        await Task.WhenAll(writers);
+        var causes = client.Peek(state => state.Terms.All().Select(term => term.Cause).ToList());
+        Assert.Contains(ElectionCause.Transfer, causes);
+        Assert.DoesNotContain(ElectionCause.ConnectionLost, causes);
+    }
+
+    [LinuxFact(Needs.Signals)]
     public async Task Terminated_nodes_exit_with_0_and_find_their_data_again()
     {
         using var cluster = new ProcessCluster();

@@ -23,7 +23,10 @@ internal static class ClusterEndpoints
             HttpMethods.Post, Routes.Leadership, TransferLeadership,
             ApiProblems.InvalidArgument, ClusterProblems.NodeNotFound, ClusterProblems.TransferFailed, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage)
             .NeedsNodes(Instead, InConsortium);
-        cluster.MapOperation(HttpMethods.Post, Routes.Election, HoldElection, ApiProblems.InvalidArgument, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage)
+        cluster.MapOperation(
+            HttpMethods.Post, Routes.Election, HoldElection,
+            ApiProblems.InvalidArgument, ClusterProblems.TransferFailed, ApiProblems.NoQuorum)
+            .Needs(AccessAreas.Cluster, AccessLevels.Manage)
             .NeedsNodes(Instead, InConsortium);
     }
 

@@ -71,10 +71,21 @@ internal sealed partial class Leadership(ClusterClient cluster, ITopologySource 
             .FirstOrDefault() ?? throw new NoQuorumException(mayHaveHappened: false);
 
         LogElection(logger, candidate.Id.Value, reason ?? "none given");
-        using var next = new NextLeader(cluster, cluster.Leader?.Term ?? Term.Zero);
+        var term = cluster.Leader?.Term ?? Term.Zero;
+        using var next = new NextLeader(cluster, term);
         await candidate.CampaignAsync(cancel);
-        return await next.WaitAsync(cluster.Deadlines.Of(Limit), cancel)
-            ?? throw new NoQuorumException(mayHaveHappened: true);
+        if (await next.WaitAsync(cluster.Deadlines.Of(Limit), cancel) is { } elected)
+        {
+            return elected;
+        }
+
+        if (cluster.Leader is not { } remaining || remaining.Term != term)
+        {
+            throw new NoQuorumException(mayHaveHappened: true);
+        }
+
+        var detail = $"Node '{candidate.Id}' did not take over, and the leader has not changed.";
+        throw new RefusedRequestException(new ProblemResult(ClusterProblems.TransferFailed, detail));
     }
 
     /// <returns>The target or, without one, the fit voter with the longest log. Null if that cannot take over.</returns>
