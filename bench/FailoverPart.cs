@@ -17,7 +17,8 @@ internal static class FailoverPart
     {
         IFailoverPeer[] peers = [lineup.Etcd, .. lineup.Clusters];
         var results = new List<IReadOnlyList<Failover>>();
-        foreach (var failure in (LeaderFailure[])[LeaderFailure.Killed, LeaderFailure.Frozen, LeaderFailure.FrozenUnderLoad])
+        LeaderFailure[] signals = [LeaderFailure.Killed, LeaderFailure.Frozen, LeaderFailure.FrozenUnderLoad];
+        foreach (var failure in signals)
         {
             results.Add(await Failover.MeasureAsync(peers, options.Failovers, failure, cancel));
         }

@@ -12,7 +12,11 @@ internal static class StabilityPart
     public const string Title = "Elections under load";
 
     private const int SnapshotKeys = 1_000_000;
-    private const int PacedWrites = 500;
+    private const int BatchClients = 4;
+
+    /// <summary>Writes per second between the bursts.</summary>
+    private const int Pace = 500;
+
     private const string ShortValue = "a value of some length";
 
     private static readonly string[] Loads = ["writes", "flood", "snapshot"];
@@ -34,7 +38,7 @@ internal static class StabilityPart
                     var work = await RunAsync(load, peer, duration, cancel);
                     var elections = (await peer.Gateway.TopologyAsync(cancel)).Term - before.Term;
                     Progress.Say($"  {load}, {peer.Name}: {elections} elections; {work}");
-                    rows.Add([load, peer.Name, work, Numbers.Show(elections)]);
+                    rows.Add([load, peer.Name, work, $"{elections}"]);
                     total += elections;
                 }
             }
@@ -72,33 +76,31 @@ internal static class StabilityPart
 
         var isSnapshot = load == "snapshot";
         var value = isSnapshot ? ShortValue : Workload.Value;
-        await Memory.FillAsync(peer, Workload.Batches with { Written = value }, cancel);
+        var writes = Workload.Writes with { Written = value };
+        var batches = Workload.Batches with { Written = value };
+        await Memory.FillAsync(peer, batches, cancel);
         var filled = peer.Keys.Writes;
         var snapshots = new HashSet<long>();
-        var connected = await peer.ConnectAsync(Workload.Writes with { Written = value }, WriteLoad.Clients, cancel);
-        try
+        var running = Stopwatch.StartNew();
+        while (running.Elapsed < duration)
         {
-            var running = Stopwatch.StartNew();
-            while (running.Elapsed < duration)
+            if (isSnapshot)
             {
-                EventLoop.Run(connected, Round, cancel);
-                if (isSnapshot)
-                {
-                    // Quiet stretches between the bursts keep the patience of the followers low.
-                    EventLoop.RunPaced(connected, PacedWrites, Round, cancel);
-                }
+                // A burst makes a snapshot due. The quiet stretch after it keeps the followers' patience low.
+                await UseAsync(batches, BatchClients, clients => EventLoop.Run(clients, Round, cancel));
+                await UseAsync(writes, WriteLoad.Clients, clients => EventLoop.RunPaced(clients, Pace, Round, cancel));
+            }
+            else
+            {
+                await UseAsync(writes, WriteLoad.Clients, clients => EventLoop.Run(clients, Round, cancel));
+            }
 
-                snapshots.Add((await peer.Gateway.TopologyAsync(cancel)).Nodes[0].SnapshotIndex);
-            }
-        }
-        finally
-        {
-            foreach (var client in connected)
-            {
-                client.Dispose();
-            }
+            snapshots.Add((await peer.Gateway.TopologyAsync(cancel)).Nodes[0].SnapshotIndex);
         }
 
         return $"{Numbers.Show(peer.Keys.Writes - filled)} writes, at least {snapshots.Count - 1} snapshots";
+
+        async Task UseAsync<T>(Workload workload, int clients, Func<IReadOnlyList<LoadClient>, T> run) =>
+            LoadClient.Use(await peer.ConnectAsync(workload, clients, cancel), run);
     }
 }
