@@ -56,6 +56,7 @@ internal static class OpeningPart
                 .. Rows("First visit, empty cache", visits => visits.Skip(1).Select(visit => visit.First)),
                 .. Rows("The same, after a start", visits => [visits[0].First]),
                 .. Rows("A link to the failed jobs, warm cache", visits => visits.Skip(1).Select(visit => visit.Link)),
+                .. Rows("A link to one failed job, warm cache", visits => visits.Skip(1).Select(visit => visit.Job)),
                 Row("A click from the start page to the error", visits => visits.Skip(1).Select(visit => visit.Click)),
             ],
             [
@@ -105,5 +106,5 @@ internal static class OpeningPart
     private sealed record PageTimes(double Visible, double Ready);
 
     /// <summary>In milliseconds.</summary>
-    private sealed record Visit(PageTimes First, PageTimes Link, double Click);
+    private sealed record Visit(PageTimes First, PageTimes Link, PageTimes Job, double Click);
 }

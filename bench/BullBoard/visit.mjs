@@ -29,11 +29,13 @@ async function startProxy(port) {
 
 const baseURL = await startProxy(port);
 
-// A condition is an element and a text in it.
+// A condition is an element and a text that is rendered in it.
 const board = {
   start: ["main", "q0"],
   failedPath: "/queue/q0?status=failed",
   failed: ["main", "refused"],
+  jobPath: "/queue/q0/1",
+  job: ["main", "refused"],
   link: "main a[href*='/queue/q0?status=failed']",
 };
 const quorate = {
@@ -42,24 +44,28 @@ const quorate = {
   start: ["[data-testid=overview]", "q0"],
   failedPath: "/queues/jobs?system=jobs&queue=bull:q0&view=failed",
   failed: ["[data-testid=job-errors]", "refused"],
+  jobPath: "/queues/jobs?system=jobs&queue=bull:q0&view=failed&job=1",
+  job: ["[data-testid=job-error-text]", "refused"],
   link: "[data-testid=overview-row][data-key='bull:q0']",
 };
 
-// Returns the time of the first frame that meets the condition, counted from the start of the navigation.
-async function shownAt(page, condition) {
+// Returns the time of the first frame that meets all conditions, counted from the start of the navigation.
+async function shownAt(page, ...conditions) {
   const found = await page.waitForFunction(
-    ([selector, text]) =>
-      globalThis.document.querySelector(selector)?.textContent.includes(text) && globalThis.performance.now(),
-    condition,
+    (all) =>
+      all.every(([selector, text]) => globalThis.document.querySelector(selector)?.innerText.includes(text)) &&
+      globalThis.performance.now(),
+    conditions,
   );
   return found.jsonValue();
 }
 
 // Bull Board renders in the browser, so it is interactive as soon as it shows its data.
+// Quorate renders the page again when it becomes interactive, so it must then still show its data.
 async function open(page, path, data, interactive) {
   await page.goto(path, { waitUntil: "commit" });
   const visible = await shownAt(page, data);
-  return { visible, ready: interactive ? await shownAt(page, interactive) : visible };
+  return { visible, ready: interactive ? await shownAt(page, data, interactive) : visible };
 }
 
 async function visit(browser, product) {
@@ -75,8 +81,10 @@ async function visit(browser, product) {
   await page.goto("about:blank");
   const link = await open(page, product.failedPath, product.failed, product.ready);
   await page.goto("about:blank");
+  const job = await open(page, product.jobPath, product.job, product.ready);
+  await page.goto("about:blank");
   await context.close();
-  return { first, link, click };
+  return { first, link, job, click };
 }
 
 // Only loopback addresses resolve, so that neither page waits for another host.
