@@ -20,7 +20,9 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    /// <summary>After a heal, a connection that waits for TCP's next retransmission can take a minute.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     // Nodes and clients that lost a connection try again with growing pauses: the next kill comes when all is as before.
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(1);
@@ -46,7 +48,9 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
         {
             if (failure == LeaderFailure.Healed)
             {
-                await Task.WhenAll(failovers.Select((failover, place) => failover.HealOnceAsync(place * Stagger, cancel)));
+                // The last cluster heals first: the attempts on etcd would otherwise still load the machine.
+                await Task.WhenAll(failovers.Select((failover, place) =>
+                    failover.HealOnceAsync((failovers.Count - 1 - place) * Stagger, cancel)));
                 continue;
             }
 
@@ -54,6 +58,11 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
             {
                 await failover.KillOnceAsync(cancel);
             }
+        }
+
+        foreach (var failover in failovers)
+        {
+            Progress.Say($"    {failover.Peer.Name}: {Numbers.ShowWithRange(failover.Times)} ms");
         }
 
         return failovers;
@@ -149,7 +158,7 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
         {
             if (Stopwatch.GetElapsedTime(started) > Limit)
             {
-                throw new BenchException($"no write was acknowledged within {Limit.TotalSeconds:0} s of the leader's death");
+                throw new BenchException($"no write was acknowledged within {Limit.TotalSeconds:0} s");
             }
 
             attempts.Add(AttemptAsync(writers[i % writers.Count]));
