@@ -12,18 +12,29 @@ namespace Quorate.Core.Codec;
 public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
 {
     private byte[] _buffer = new byte[capacity];
+    private long _omitted;
 
     public int Length { get; private set; }
 
     /// <summary>Whether the bytes are only hashed, never read, so that JSON is written in its canonical form.</summary>
     internal bool IsCanonical { get; init; }
 
+    /// <summary>Whether only the length is wanted, so that values are counted and not copied.</summary>
+    internal bool IsMeasuring { get; init; }
+
+    /// <summary>The length with the values that a measuring writer has left out.</summary>
+    internal long MeasuredLength => Length + _omitted;
+
     public ReadOnlySpan<byte> WrittenSpan => _buffer.AsSpan(0, Length);
 
     public ReadOnlyMemory<byte> WrittenMemory => _buffer.AsMemory(0, Length);
 
     /// <summary>Forgets what was written and keeps the buffer.</summary>
-    public void Clear() => Length = 0;
+    public void Clear()
+    {
+        Length = 0;
+        _omitted = 0;
+    }
 
     public byte[] ToArray() => WrittenSpan.ToArray();
 
@@ -74,6 +85,12 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
     /// <summary>Without a length.</summary>
     internal ByteWriter Raw(ReadOnlySpan<byte> value)
     {
+        if (IsMeasuring)
+        {
+            _omitted += value.Length;
+            return this;
+        }
+
         value.CopyTo(Take(value.Length));
         return this;
     }

@@ -11,8 +11,23 @@ public static class JsonValues
 {
     private static readonly JsonReaderOptions Options = new() { MaxDepth = 256 };
 
-    public static bool Equal(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
-        left.SequenceEqual(right) || WriteCanonical(new ByteWriter(), left).WrittenSpan.SequenceEqual(WriteCanonical(new ByteWriter(), right).WrittenSpan);
+    /// <remarks>The longer text is parsed only until its canonical form exceeds that of the shorter one.</remarks>
+    public static bool Equal(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
+    {
+        if (left.SequenceEqual(right))
+        {
+            return true;
+        }
+
+        if (left.Length > right.Length)
+        {
+            return Equal(right, left);
+        }
+
+        var shorter = WriteCanonical(new ByteWriter(), left);
+        var longer = new ByteWriter();
+        return TryWrite(longer, right, shorter.Length) && longer.WrittenSpan.SequenceEqual(shorter.WrittenSpan);
+    }
 
     /// <summary>Bytes that are the same for two texts if and only if the texts have the same value.</summary>
     public static byte[] Canonical(ReadOnlySpan<byte> json) => WriteCanonical(new ByteWriter(), json).ToArray();
@@ -21,23 +36,38 @@ public static class JsonValues
     internal static ByteWriter WriteCanonical(ByteWriter writer, ReadOnlySpan<byte> json)
     {
         var start = writer.Length;
+        if (TryWrite(writer, json, int.MaxValue))
+        {
+            return writer;
+        }
+
+        return writer.Truncate(start).Byte((byte)JsonTokenType.None).Bytes(json);
+    }
+
+    /// <returns>False if the text is not JSON, or if the writer has grown beyond <paramref name="maxLength"/>.</returns>
+    private static bool TryWrite(ByteWriter writer, ReadOnlySpan<byte> json, int maxLength)
+    {
         try
         {
             var reader = new Utf8JsonReader(json, Options);
             reader.Read();
-            WriteValue(writer, ref reader);
+            WriteValue(writer, ref reader, maxLength);
+            if (writer.Length > maxLength)
+            {
+                return false;
+            }
 
             // Throws if anything follows the value.
             reader.Read();
-            return writer;
+            return true;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            return writer.Truncate(start).Byte((byte)JsonTokenType.None).Bytes(json);
+            return false;
         }
     }
 
-    private static void WriteValue(ByteWriter writer, ref Utf8JsonReader reader)
+    private static void WriteValue(ByteWriter writer, ref Utf8JsonReader reader, int maxLength)
     {
         writer.Byte((byte)reader.TokenType);
         switch (reader.TokenType)
@@ -49,12 +79,12 @@ public static class JsonValues
                 WriteNumber(writer, reader.ValueSpan);
                 break;
             case JsonTokenType.StartObject:
-                WriteMembers(writer, ref reader);
+                WriteMembers(writer, ref reader, maxLength);
                 break;
             case JsonTokenType.StartArray:
-                while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+                while (writer.Length <= maxLength && reader.Read() && reader.TokenType != JsonTokenType.EndArray)
                 {
-                    WriteValue(writer, ref reader);
+                    WriteValue(writer, ref reader, maxLength);
                 }
 
                 writer.Byte((byte)JsonTokenType.EndArray);
@@ -63,17 +93,17 @@ public static class JsonValues
     }
 
     /// <summary>Sorted by name. Members with the same name keep their order.</summary>
-    private static void WriteMembers(ByteWriter writer, ref Utf8JsonReader reader)
+    private static void WriteMembers(ByteWriter writer, ref Utf8JsonReader reader, int maxLength)
     {
         var first = writer.Length;
         var members = new List<(int Start, int NameEnd, int End)>();
-        while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
+        while (writer.Length <= maxLength && reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
             var start = writer.Length - first;
-            WriteValue(writer, ref reader);
+            WriteValue(writer, ref reader, maxLength);
             var nameEnd = writer.Length - first;
             reader.Read();
-            WriteValue(writer, ref reader);
+            WriteValue(writer, ref reader, maxLength);
             members.Add((start, nameEnd, writer.Length - first));
         }
 

@@ -19,6 +19,16 @@ public sealed record Batch(IReadOnlyList<Command> Commands) : Command
 
     internal override bool HasLongAnswer => Commands.Any(command => command.HasLongAnswer);
 
+    internal override bool MultipliesWork => true;
+
+    internal override void CountWork(WorkMeter meter)
+    {
+        for (var i = 0; i < Commands.Count; i++)
+        {
+            Commands[i].CountWork(meter);
+        }
+    }
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
     {
         var results = new CommandResult[Commands.Count];

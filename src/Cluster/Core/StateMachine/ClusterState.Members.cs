@@ -29,8 +29,21 @@ public sealed partial class ClusterState
     internal string? Actor { get; set; }
 
     /// <summary>Applies a command with the rights of a member, such as the change of a proposal that the member opened.</summary>
-    internal CommandResult AdmitFor(string? member, Command command, in ApplyContext context) =>
-        member is null ? Admit(command, context) : Consortium.Gate.Run(command, member, context);
+    internal CommandResult AdmitFor(string? member, Command command, in ApplyContext context)
+    {
+        if (context.Rules.BoundsWork && RefuseWork(command) is { } excessive)
+        {
+            if (member is not null)
+            {
+                // Counting the work is work too.
+                Consortium.Gate.Spend(member, WorkMeter.MaxBytes);
+            }
+
+            return excessive;
+        }
+
+        return member is null ? Admit(command, context) : Consortium.Gate.Run(command, member, context);
+    }
 
     /// <summary>Reports the operations of a transaction, whose results the enclosing command may not return.</summary>
     internal void NoteOperations(IReadOnlyList<Command> operations, CommandResult[] results)

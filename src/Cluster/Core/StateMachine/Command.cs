@@ -45,6 +45,14 @@ public abstract record Command
     /// <summary>Declares its limits and what it touches. A Byzantine cluster rejects a command that declares nothing.</summary>
     internal virtual void Declare(Footprint footprint) => footprint.Unsupported = "command";
 
+    /// <summary>Counts the stored data that it may compare, copy or return. Changes nothing.</summary>
+    internal virtual void CountWork(WorkMeter meter)
+    {
+    }
+
+    /// <summary>Whether it can use a value many times. No other command can exceed <see cref="WorkMeter.MaxBytes"/>.</summary>
+    internal virtual bool MultipliesWork => false;
+
     /// <summary>The items that it created and that only its result identifies. Also asked with the result that ends its wait.</summary>
     internal virtual IEnumerable<StateItem> Created(CommandResult result) => [];
 

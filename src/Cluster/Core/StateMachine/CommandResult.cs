@@ -126,6 +126,10 @@ public abstract partial record CommandResult
         internal override bool IsTransient => true;
     }
 
+    /// <summary>The command would compare, copy or return too much data. Nothing was done.</summary>
+    /// <param name="Limit">In bytes.</param>
+    public sealed record WorkExceeded(long Limit) : CommandResult;
+
     /// <summary>Not every member understands the command yet. Nothing was done.</summary>
     /// <param name="Since">The version of the log's format that it came with.</param>
     /// <param name="Version">The version that the cluster writes.</param>

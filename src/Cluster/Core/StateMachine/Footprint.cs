@@ -89,6 +89,11 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
     /// <summary>Bytes that applying the command may read, compare or return, beyond its own length.</summary>
     public long Work { get; set; }
 
+    /// <summary>
+    /// Takes the place of <see cref="WorkMeter"/> in entries from before <see cref="Formats.LogRules.BoundsWork"/>.
+    /// </summary>
+    public long OldFormatWork { get; set; }
+
     /// <summary>As <see cref="Work"/>, for an expensive declaration. The signer is charged for it even if the command is not valid.</summary>
     public long WorkDone { get; set; }
 

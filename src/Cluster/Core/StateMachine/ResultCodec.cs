@@ -10,10 +10,10 @@ public static class ResultCodec
 
     /// <summary>The length of a result.</summary>
     /// <param name="writer">To be used for it; what was in it is lost.</param>
-    internal static int Measure(ByteWriter writer, CommandResult result)
+    internal static long Measure(ByteWriter writer, CommandResult result)
     {
         writer.Clear();
         Write(writer, result);
-        return writer.Length;
+        return writer.MeasuredLength;
     }
 }

@@ -20,7 +20,6 @@ namespace Quorate.Core.StateMachine.Consortium;
 /// </remarks>
 internal sealed partial class MemberGate(ClusterState state, ConsortiumTable table)
 {
-    private const long MaxWorkPerCommand = 32 << 20;
     private const long MaxWorkBurst = 64 << 20;
     private const long WorkPerMs = 128 << 10;
     private const int WorkPerItem = 256;
@@ -32,7 +31,7 @@ internal sealed partial class MemberGate(ClusterState state, ConsortiumTable tab
     /// <summary>Identical requests that can be withdrawn one by one. Each further one copies the list.</summary>
     private const int MaxSharers = 256;
 
-    private readonly ByteWriter _measure = new();
+    private readonly ByteWriter _measure = new() { IsMeasuring = true };
 
     private int _eventsSeen;
 
@@ -122,6 +121,15 @@ internal sealed partial class MemberGate(ClusterState state, ConsortiumTable tab
         NoteEvents();
         var footprint = new Footprint(state, context).Includes(command);
         footprint.Work += WorkPerItem * (footprint.Items.Count + ((long)footprint.Written.Count * (1 + (table.Policies.Count / 16))));
+        if (!context.Rules.BoundsWork)
+        {
+            footprint.Work += footprint.OldFormatWork;
+        }
+        else if (footprint.InvalidField is null)
+        {
+            footprint.Work += WorkMeter.Of(command, state);
+        }
+
         if (footprint.WorkDone > 0 && state.Signer is { } signer)
         {
             Spend(signer, footprint.WorkDone);
@@ -131,11 +139,26 @@ internal sealed partial class MemberGate(ClusterState state, ConsortiumTable tab
     }
 
     /// <summary>The rejection that no vote can lift; null if there is none.</summary>
-    public static ConsortiumResult.Rejected? Validate(Footprint footprint, bool isNested) =>
-        footprint.Unsupported is { } subject ? ConsortiumResult.Reject(RejectionKind.Unsupported, subject)
-        : (footprint.InvalidField ?? (isNested && footprint.IsAlone ? "operation" : footprint.Work > MaxWorkPerCommand ? "operations" : null)) is { } field
-            ? ConsortiumResult.Reject(RejectionKind.Invalid, field)
-        : null;
+    public static CommandResult? Validate(Footprint footprint, bool isNested)
+    {
+        if (footprint.Unsupported is { } subject)
+        {
+            return ConsortiumResult.Reject(RejectionKind.Unsupported, subject);
+        }
+
+        if (footprint.InvalidField is not null || (isNested && footprint.IsAlone))
+        {
+            return ConsortiumResult.Reject(RejectionKind.Invalid, footprint.InvalidField ?? "operation");
+        }
+
+        var excessive = WorkMeter.Refuse(footprint.Work);
+        if (excessive is not null && !footprint.State.Formats.Rules.BoundsWork)
+        {
+            return ConsortiumResult.Reject(RejectionKind.Invalid, "operations");
+        }
+
+        return excessive;
+    }
 
     /// <summary>The first requirement that these members do not meet together; null if they may apply the command.</summary>
     /// <param name="voters">Distinct members.</param>

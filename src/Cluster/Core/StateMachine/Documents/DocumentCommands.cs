@@ -17,6 +17,16 @@ public abstract record DocumentCommand(string Collection) : Command
     /// <remarks>Documents take room on their way to other regions, which was asked for before the first of them took any.</remarks>
     internal override CommandResult Carry(ClusterState state, in ApplyContext context) => state.Documents.Carry(this, context);
 
+    /// <summary>A write whose condition fails returns the current document.</summary>
+    private protected void CountMismatch(WorkMeter meter, string key, string? expected)
+    {
+        if (expected is not null && !meter.IsAtomic)
+        {
+            var conflict = meter.State.Documents.Refusal(this) as DocumentResult.Conflict;
+            meter.Returns(Collection, key, conflict?.Current?.Value.Length ?? 0);
+        }
+    }
+
     private protected Footprint Touches(Footprint footprint, string key, string region)
     {
         var clock = footprint.State.Documents.Get(Collection)?.Get(key)?.Clock ?? VectorClock.Empty;
@@ -69,6 +79,12 @@ public sealed record DocumentPut(string Collection, string Key, string? Expected
 
     internal override IEnumerable<Claim> Claims => [new("document", Collection, Key)];
 
+    internal override void CountWork(WorkMeter meter)
+    {
+        CountMismatch(meter, Key, Expected);
+        meter.Writes(Collection, Key, Value.Length);
+    }
+
     internal override void Declare(Footprint footprint) => Touches(footprint, Key, Region).Stores(ItemKind.Part, Key).Json(Value, "value");
 }
 
@@ -79,6 +95,8 @@ public sealed record DocumentDelete(string Collection, string Key, string? Expec
     internal override bool HasLongAnswer => Expected is not null;
 
     internal override IEnumerable<Claim> Claims => [new("document", Collection, Key)];
+
+    internal override void CountWork(WorkMeter meter) => CountMismatch(meter, Key, Expected);
 
     internal override void Declare(Footprint footprint) => Touches(footprint, Key, Region).Changes(ItemKind.Part, Key);
 }

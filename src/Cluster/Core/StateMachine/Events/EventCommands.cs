@@ -8,13 +8,27 @@ public sealed record EventPublish(string Topic, ReadOnlyMemory<byte> Payload) : 
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Events.Apply(this, context);
 
+    internal override bool MultipliesWork => true;
+
+    /// <summary>Each copy that a rule makes is stored, and sent to subscribers.</summary>
+    internal override void CountWork(WorkMeter meter)
+    {
+        var routing = meter.State.Events.Routing;
+        var copies = routing.Rules.Count == 0 ? 1 : routing.TargetsOf(Topic).Count;
+        meter.Visits(copies);
+        for (var i = 0; i < copies; i++)
+        {
+            meter.Returns(Payload.Length);
+        }
+    }
+
     internal override void Declare(Footprint footprint)
     {
         // A rule must not carry an event into a topic that its publisher may not write.
         var (events, targets) = (footprint.State.Events, footprint.State.Events.Routing.TargetsOf(Topic));
         footprint.Writes(events, Topic).Require(MayPublish(Topic), "topic").Json(Payload, "payload")
             .Each(targets, 0, int.MaxValue, "topic", target => footprint.Writes(events, target).Appends());
-        footprint.Work += (long)Payload.Length * targets.Count;
+        footprint.OldFormatWork += (long)Payload.Length * targets.Count;
 
         // No member is charged for events, and the newest one is never evicted.
         footprint.Range(Payload.Length, 0, footprint.State.Quota.Bytes / 16, "payload");

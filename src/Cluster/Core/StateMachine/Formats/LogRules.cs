@@ -135,5 +135,8 @@ public readonly record struct LogRules
     /// <summary>A run keeps the trace in which it was started.</summary>
     public bool StoresRunTraces => _format >= 12;
 
+    /// <summary>A command is refused in every mode if its work exceeds the limit of <see cref="WorkMeter"/>.</summary>
+    public bool BoundsWork => _format >= 12;
+
     public static LogRules Of(int format) => new(format);
 }

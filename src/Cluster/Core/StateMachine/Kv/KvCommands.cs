@@ -30,6 +30,22 @@ public sealed record KvPut(string Key, long? TtlMs, long? Expected, ReadOnlyMemo
     // A replaced value moves into the history, where its overhead is less than that of a new key.
     internal override long? MaxGrowth => KvTable.SizeOf(Key, Value);
 
+    internal override void CountWork(WorkMeter meter)
+    {
+        CountMismatch(meter, Key, Expected);
+        meter.Writes(collection: null, Key, Value.Length);
+    }
+
+    /// <summary>A write whose condition fails returns the current value.</summary>
+    internal static void CountMismatch(WorkMeter meter, string key, long? expected)
+    {
+        if (expected is not null && !meter.IsAtomic)
+        {
+            var mismatch = meter.State.Kv.Mismatch(key, expected) as CommandResult.KvMismatch;
+            meter.Returns(collection: null, key, mismatch?.Current?.Value.Length ?? 0);
+        }
+    }
+
     internal override void Declare(Footprint footprint) =>
         footprint.Writes(footprint.State.Kv, Key, MaxKeyBytes).Stores().Range(TtlMs, 1, Footprint.YearMs, "ttlMs").Json(Value, "value");
 }
@@ -53,6 +69,8 @@ public sealed record KvPutInSession(KvPut Put, long Session) : Command
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) =>
         answer is CommandResult.KvWritten ? state.Sessions.Missing(Session) ?? answer : answer;
 
+    internal override void CountWork(WorkMeter meter) => Put.CountWork(meter);
+
     internal override void Declare(Footprint footprint) => footprint.UsesSession(Session).Includes(Put);
 }
 
@@ -72,6 +90,8 @@ public sealed record KvDelete(string Key, long? Expected) : Command
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Kv.Growth(this);
 
+    internal override void CountWork(WorkMeter meter) => KvPut.CountMismatch(meter, Key, Expected);
+
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Kv, Key, KvPut.MaxKeyBytes).Changes();
 }
 
@@ -84,9 +104,11 @@ public sealed record KvRead(string Key) : Command
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => new CommandResult.KvFound(state.Kv.Get(Key));
 
+    internal override void CountWork(WorkMeter meter) => meter.Returns(collection: null, Key, meter.State.Kv.LengthOf(Key));
+
     internal override void Declare(Footprint footprint)
     {
         footprint.Name(Key, "name", KvPut.MaxKeyBytes);
-        footprint.Work += Math.Max(footprint.State.Kv.Get(Key)?.Value.Length ?? 0, footprint.LongestValue);
+        footprint.OldFormatWork += Math.Max(footprint.State.Kv.LengthOf(Key), footprint.LongestValue);
     }
 }

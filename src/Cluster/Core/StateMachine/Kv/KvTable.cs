@@ -43,6 +43,13 @@ public sealed partial class KvTable : StateTable
 
     public KvItem? Get(string key) => _items.Find(key) is { Exists: true } at ? at.Slot.Read().ToItem(at.Key) : null;
 
+    /// <summary>The length of a key's value; 0 if the key does not exist.</summary>
+    internal int LengthOf(string key)
+    {
+        var at = _items.Find(key);
+        return at.Exists ? at.Slot.Read().Value.Length : 0;
+    }
+
     /// <summary>Keys with a prefix, in order, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
     public IEnumerable<KvItem> Range(string prefix, string? from = null) => SlotsAfter(prefix, from).Select(slot => slot.Read().ToItem(slot.Key));
 

@@ -61,6 +61,10 @@ public sealed record ProcedureCommit(
 
     internal override bool HasLongAnswer => true;
 
+    internal override bool MultipliesWork => true;
+
+    internal override void CountWork(WorkMeter meter) => Effects.CountWork(meter);
+
     /// <summary>A hash of a JSON value that does not depend on its formatting.</summary>
     public static byte[] DigestOf(ReadOnlySpan<byte> json) => SHA256.HashData(new ByteWriter { IsCanonical = true }.Json(json).WrittenSpan)[..DigestBytes];
 

@@ -109,6 +109,8 @@ public sealed record QueueEnqueue(string Name, IReadOnlyList<NewMessage> Message
 
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Messages, context);
 
+    internal override void CountWork(WorkMeter meter) => meter.DeliveriesOf(Name)?.Enqueue(Messages);
+
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Appends()
         .Each(Messages, 1, MaxItems, "messages", message => (message.DedupId is { } id ? footprint.Stores(ItemKind.Part, id) : footprint)
             .Text(message.DedupId, Footprint.MaxNameBytes, "dedupId").Json(message.Body, "body").Range(message.DelayMs, 0, MaxDelayMs, "delayMs")
@@ -141,6 +143,8 @@ public sealed record QueueDequeue(string Name, string Consumer, int Max, long? V
 
     internal override IEnumerable<Command> Undo(CommandResult result) =>
         result is QueueResult.Waiting waiting ? [new QueueCancelWait(Name, waiting.Ticket)] : QueueGiveBack.Of(Name, result);
+
+    internal override void CountWork(WorkMeter meter) => meter.DeliveriesOf(Name)?.Dequeue(Max);
 
     internal override void Declare(Footprint footprint) => footprint
         .Writes(footprint.State.Queues, Name).Stores(ItemKind.Consumer, Consumer).Stores(ItemKind.Wait, number: footprint.Index).Waits(WaitMs)
@@ -176,6 +180,8 @@ public sealed record QueueNack(string Name, IReadOnlyList<Receipt> Receipts, lon
     internal override IEnumerable<Claim> Claims => ClaimsOf(Receipts).Prepend(new Claim("queue", Name));
 
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Receipts, context);
+
+    internal override void CountWork(WorkMeter meter) => meter.DeliveriesOf(Name)?.Nack(Receipts);
 
     internal override void Declare(Footprint footprint) => Settles(footprint, Receipts).Range(DelayMs, 0, MaxDelayMs, "delayMs");
 }

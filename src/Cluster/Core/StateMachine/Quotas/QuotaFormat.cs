@@ -12,5 +12,9 @@ internal static class QuotaFormat
             220,
             (ref reader) => new CommandResult.QuotaExceeded(reader.VarInt(), reader.VarInt()),
             (writer, exceeded) => writer.VarInt(exceeded.Bytes).VarInt(exceeded.Quota));
+        results.Add(
+            219,
+            (ref reader) => new CommandResult.WorkExceeded(reader.VarInt()),
+            (writer, exceeded) => writer.VarInt(exceeded.Limit));
     }
 }

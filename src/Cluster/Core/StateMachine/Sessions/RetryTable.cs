@@ -53,7 +53,7 @@ public sealed class RetryTable : StateTable
     private readonly Dictionary<long, List<string>> _waiting = [];
 
     // To find out how long an answer is.
-    private readonly ByteWriter _measure = new();
+    private readonly ByteWriter _measure = new() { IsMeasuring = true };
 
     public int Count => _replies.Count;
 

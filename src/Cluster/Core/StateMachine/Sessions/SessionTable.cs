@@ -57,7 +57,7 @@ public sealed class SessionTable : StateTable
     private readonly SortedSet<long> _many = [];
 
     // To find out how long an answer is.
-    private readonly ByteWriter _measure = new();
+    private readonly ByteWriter _measure = new() { IsMeasuring = true };
 
     // Replies that say "waiting", by ticket: several, when the same request was numbered anew. Looked up, never enumerated.
     private readonly Dictionary<long, List<(long Session, long Sequence)>> _waiting = [];

@@ -69,15 +69,31 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
         ? done with { Results = [.. (done.Succeeded ? Then : Else).Zip(done.Results, (command, result) => command.AsOfNow(result, state))] }
         : answer;
 
+    internal override bool MultipliesWork => true;
+
+    internal override void CountWork(WorkMeter meter)
+    {
+        CountConditions(meter);
+        meter.RunsEither(Then, Else);
+    }
+
     internal override void Declare(Footprint footprint)
     {
-        foreach (var condition in Compare.OfType<KvValueCondition>())
-        {
-            // Comparing JSON by value parses both sides.
-            footprint.Work += 4L * (condition.Value.Length + (footprint.State.Kv.Get(condition.Key)?.Value.Length ?? 0));
-        }
-
-        footprint.Work += StateSize.Item * Compare.Count;
+        var conditions = new WorkMeter(footprint.State);
+        CountConditions(conditions);
+        footprint.OldFormatWork += conditions.Bytes;
         footprint.Each([.. Then, .. Else], 0, MaxOperations, "operations", (Command command) => footprint.Includes(command));
+    }
+
+    private void CountConditions(WorkMeter meter)
+    {
+        meter.Visits(Compare.Count);
+        for (var i = 0; i < Compare.Count; i++)
+        {
+            if (Compare[i] is KvValueCondition condition)
+            {
+                meter.Compares(condition.Value.Length + meter.State.Kv.LengthOf(condition.Key));
+            }
+        }
     }
 }

@@ -21,6 +21,10 @@ internal static class ClusterProblems
                 $"The replicated state uses {exceeded.Bytes} of {exceeded.Quota} bytes, and this write would exceed the quota. Nothing was changed. "
                     + $"Delete data, or give every node more memory.")
             .With("quotaBytes", exceeded.Quota),
+        CommandResult.WorkExceeded exceeded => new(
+            ApiProblems.LimitReached,
+            $"The request would compare, return or forward more than {exceeded.Limit >> 20} MiB of data, which is the "
+                + "limit on the work of one request. Nothing was changed. Split it, or compare revisions instead of values."),
         RevisionDiffers differs => DefinitionWrites.Mismatch(differs.Current),
         CommandResult.FormatTooNew tooNew => ApiProblems.Upgrading(tooNew),
         _ => null,

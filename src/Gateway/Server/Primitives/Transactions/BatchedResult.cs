@@ -10,25 +10,13 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
 
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) => builder.Metadata.Add(Answer.Produces<BatchResponse>());
 
-    public Task ExecuteAsync(HttpContext context)
+    public async Task ExecuteAsync(HttpContext context)
     {
         var views = context.RequestServices.GetRequiredService<ResultViews>();
         context.Response.ContentType = Answer.Json;
-        using (var writer = ApiJson.WriterOn(context.Response.BodyWriter))
-        {
-            writer.WriteStartObject();
-            writer.WriteStartArray("results"u8);
-            for (var i = 0; i < results.Count; i++)
-            {
-                Write(writer, operations[i].Feature, results[i], views);
-            }
-
-            writer.WriteEndArray();
-            writer.WriteEndObject();
-        }
-
-        // Not flushed: head and body leave in one piece when the request ends.
-        return Task.CompletedTask;
+        using var writer = ApiJson.WriterOn(context.Response.BodyWriter);
+        writer.WriteStartObject();
+        await ResultStream.WriteAsync(context, writer, results.Count, i => Write(writer, operations[i].Feature, results[i], views));
     }
 
     private void Write(Utf8JsonWriter writer, IOperations feature, CommandResult result, ResultViews views)

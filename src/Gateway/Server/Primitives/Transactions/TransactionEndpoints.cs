@@ -10,8 +10,8 @@ internal static class TransactionEndpoints
         var group = routes.MapGroup("")
             .WithTag("Transactions", "Atomic transactions across primitives, and batches of independent operations.")
             .NeedsAccount().AcceptsBack(OperationInput.Returned);
-        group.MapCommand(HttpMethods.Post, Routes.Batch, RunBatch);
-        group.MapCommand(HttpMethods.Post, Routes.Transactions, RunTransaction, own);
+        group.MapCommand(HttpMethods.Post, Routes.Batch, RunBatch, ApiProblems.LimitReached);
+        group.MapCommand(HttpMethods.Post, Routes.Transactions, RunTransaction, own.Append(ApiProblems.LimitReached));
     }
 
     /// <summary>Executes up to 1,000 independent operations in one consensus round. Each operation has its own result.</summary>
@@ -23,13 +23,9 @@ internal static class TransactionEndpoints
     /// hold, otherwise <c>else</c>. If an operation fails, nothing is applied; the response is that operation's error, and <c>field</c> identifies the
     /// operation.
     /// </summary>
-    private static Execute<TransactionResponse> RunTransaction(TransactionBody body) => Execute.Command(
+    private static ExecuteAs<TransactedResult> RunTransaction(TransactionBody body) => Execute.As(
         body.Command,
-        (CommandResult.TransactionDone done, LeaseCalendar calendar) => new TransactionResponse(
-            done.Succeeded, done.Index, [.. (done.Succeeded ? body.Then : body.Else).Zip(done.Results, (operation, result) => ViewOf(operation, result, calendar))]));
-
-    private static TransactionResult ViewOf(Operation operation, CommandResult result, LeaseCalendar calendar) =>
-        (TransactionResult)operation.Feature.ViewOf(new TransactionResult(operation.Op, operation.Key), result, calendar)!;
+        (CommandResult.TransactionDone done, LeaseCalendar calendar) => new TransactedResult(body, done, calendar));
 
     /// <summary>What a session shows of transactions and batches.</summary>
     public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result switch

@@ -12,7 +12,8 @@ namespace Quorate.Server.Replication.Regions;
 internal sealed class OwnApi(OwnAddress address, OwnToken token, TimeProvider time) : IRegionApi, IDisposable
 {
     /// <summary>More does not fit into a message between regions.</summary>
-    private const int MaxAnswerBytes = 32 << 20;
+    /// <summary>The largest result of a transaction, with the JSON around its values.</summary>
+    private const int MaxAnswerBytes = 40 << 20;
 
     private const string StampHeader = "Quorate-Stamp";
 
