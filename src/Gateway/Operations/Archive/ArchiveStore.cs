@@ -15,6 +15,9 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
 {
     private const int Chunk = 250;
 
+    /// <summary>An event can be as large as a request body.</summary>
+    private const int EventChunk = 25;
+
     private static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(15);
 
     private readonly SemaphoreSlim _migrating = new(1);
@@ -80,12 +83,13 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         var (from, to) = (range.From?.ToUnixTimeMilliseconds() ?? 0, range.To?.ToUnixTimeMilliseconds() ?? long.MaxValue);
         var (at, key) = after ?? (range.OldestFirst ? from : to, "");
         await NoteEvictionAsync(range, cancel);
+        var chunk = range.Kind == RecordKinds.Event ? EventChunk : Chunk;
         List<RecordRow> rows;
         do
         {
             // The narrowed period lets the database skip the partitions and index entries that were read.
             var (first, last) = range.OldestFirst ? (Math.Max(from, at), to - 1) : (from, Math.Min(to - 1, at));
-            var query = new RecordQuery(range.Kind, range.Region, first, last) { NewestFirst = !range.OldestFirst, After = (at, key), Limit = Chunk };
+            var query = new RecordQuery(range.Kind, range.Region, first, last) { NewestFirst = !range.OldestFirst, After = (at, key), Limit = chunk };
             rows = await ReadAsync((database, limit) => ReadChunkAsync(database, query, range.Gaps, limit), cancel);
             foreach (var row in rows)
             {
@@ -93,7 +97,7 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
                 yield return row;
             }
         }
-        while (rows.Count == Chunk);
+        while (rows.Count == chunk);
     }
 
     public void Dispose()

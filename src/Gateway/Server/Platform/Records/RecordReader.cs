@@ -42,10 +42,11 @@ internal abstract class RecordReader
         var after = PositionOf(page);
         var (items, scanned, last) = (new List<T>(), 0, "");
         var gaps = new ListGaps();
+        var budget = new PageBudget();
         string? next = null;
         await foreach (var row in ScanAsync(range with { Gaps = gaps }, after, cancel))
         {
-            if (items.Count == page.Limit || scanned++ == MaxScanned)
+            if (items.Count == page.Limit || budget.IsSpent || scanned++ == MaxScanned)
             {
                 next = Cursor.Of(last);
                 break;
@@ -54,7 +55,7 @@ internal abstract class RecordReader
             last = $"{row.At} {row.Key}";
             if (row.Read<T>() is var item && matches(item))
             {
-                items.Add(item);
+                items.AddRange(budget.Take([item]));
             }
         }
 

@@ -147,6 +147,8 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, ISelectiveTopic, IDispo
     private TopicRead All(ClusterState state, long? missed)
     {
         var newest = state.Events.After(state.Events.FirstSequence - 1).Where(item => TopicPattern.Matches(_pattern, item.Topic)).TakeLast(ShownEvents);
-        return new TopicRead(state.Events.LastSequence, new BusPayload([.. newest.Select(EventViews.Of)]), IsDelta: false, missed);
+        var shown = new PageBudget().Take(newest.Reverse(), item => item.Payload.Length);
+        shown.Reverse();
+        return new TopicRead(state.Events.LastSequence, new BusPayload([.. shown.Select(EventViews.Of)]), IsDelta: false, missed);
     }
 }

@@ -5,7 +5,7 @@ namespace Quorate.Server.Primitives.Events;
 
 /// <summary>An event of local scope.</summary>
 /// <param name="Number">Counted by this gateway, from 1.</param>
-public sealed record LocalEvent(long Number, DateTimeOffset At, string Topic, string? From, JsonElement Payload, string? Reason);
+public sealed record LocalEvent(long Number, DateTimeOffset At, string Topic, string? From, ReadOnlyMemory<byte> Payload, string? Reason);
 
 /// <summary>
 /// What of the event bus belongs to one gateway: events of local scope, a few of them kept so that they can be handed on in steps, and
@@ -16,9 +16,13 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
     /// <summary>Local events kept for subscribers who read in larger steps.</summary>
     private const int KeptLocal = 1000;
 
+    /// <summary>All copies of one event must fit.</summary>
+    private const long KeptLocalBytes = ClusterState.MaxWorkBytes;
+
     private readonly ClusterClient _cluster = cluster;
     private readonly Queue<LocalEvent> _local = new();
     private readonly Lock _gate = new();
+    private long _localBytes;
     private long _published;
     private long _delivered;
     private int _subscribers;
@@ -38,7 +42,7 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
 
     /// <summary>Publishes an event to those who listen at this gateway, by the routing rules of the cluster.</summary>
     /// <returns>The topics it went to.</returns>
-    public IReadOnlyList<string> PublishLocal(string topic, JsonElement payload, string? reason)
+    public IReadOnlyList<string> PublishLocal(string topic, ReadOnlyMemory<byte> payload, string? reason)
     {
         var targets = _cluster.Peek(state => state.Events.Routing).TargetsOf(topic);
         lock (_gate)
@@ -46,9 +50,10 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
             foreach (var target in targets)
             {
                 _local.Enqueue(new LocalEvent(++LastLocal, time.GetUtcNow(), target, target == topic ? null : topic, payload, reason));
-                while (_local.Count > KeptLocal)
+                _localBytes += payload.Length;
+                while (_local.Count > KeptLocal || (_localBytes > KeptLocalBytes && _local.Count > 1))
                 {
-                    _local.Dequeue();
+                    _localBytes -= _local.Dequeue().Payload.Length;
                 }
             }
         }
@@ -63,14 +68,20 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
         return targets;
     }
 
-    /// <summary>Local events after a number, as far as they are kept, oldest first; and the newest number there is.</summary>
+    /// <summary>Local events after a number, as far as they are kept, oldest first; and the number to continue after.</summary>
     public (IReadOnlyList<LocalEvent> Events, long Last) LocalAfter(long number, string pattern)
     {
         lock (_gate)
         {
-            return number == LastLocal
-                ? ([], number)
-                : ([.. _local.Where(item => item.Number > number && TopicPattern.Matches(pattern, item.Topic))], LastLocal);
+            if (number == LastLocal)
+            {
+                return ([], number);
+            }
+
+            var budget = new PageBudget();
+            var matching = _local.Where(item => item.Number > number && TopicPattern.Matches(pattern, item.Topic));
+            var events = budget.Take(matching, item => item.Payload.Length);
+            return (events, budget.IsSpent ? events[^1].Number : LastLocal);
         }
     }
 

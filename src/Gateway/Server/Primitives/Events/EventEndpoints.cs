@@ -24,7 +24,9 @@ internal static class EventEndpoints
         events.MapQuery(
             Routes.Events, ListEvents, RecordReader.Unavailable, ApiProblems.PositionExpired, MissingRecords.Kind)
             .WithMetadata(MissingRecords.PartialDoc).NeedsPartOf(AccessAreas.Events);
-        events.MapCommand(HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent, ApiProblems.InsufficientFunds)
+        events.MapCommand(
+                HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent, ApiProblems.InsufficientFunds,
+                ApiProblems.LimitReached)
             .AcceptsBack(typeof(BusEventView));
         events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);
         events.MapQuery(Routes.EventRouting, GetEventRouting).NeedsPartOf(AccessAreas.Events);
@@ -81,9 +83,14 @@ internal static class EventEndpoints
                     ? Answer.Of(new PublishEventResponse(name, EventScopes.Cluster, published.Sequence, published.Sequence is null, published.Forwarded))
                     : new Refusal(result);
             case EventScopes.Local:
-                var payload = EventRequests.RequirePayload(request);
+                var payload = JsonMarshal.GetRawUtf8Value(EventRequests.RequirePayload(request)).ToArray();
                 RetryGuard.RejectSequence(context);
-                var canonical = JsonValues.Canonical(JsonMarshal.GetRawUtf8Value(payload));
+                if (cluster.Peek(state => state.RefuseWork(new EventPublish(name, payload))) is { } excessive)
+                {
+                    return new Refusal(excessive);
+                }
+
+                var canonical = JsonValues.Canonical(payload);
                 object?[] identity = [name, context.Request.QueryString.Value, canonical];
                 return Answer.Of(await IdempotentWrite.RunInGatewayAsync<PublishEventResponse>(
                     context, identity, _ => PublishLocalAsync(payload), _ => true));
@@ -91,7 +98,7 @@ internal static class EventEndpoints
                 throw new InvalidArgumentException("scope", $"'scope' must be {EventScopes.Cluster} or {EventScopes.Local}.");
         }
 
-        async Task<PublishEventResponse> PublishLocalAsync(JsonElement payload)
+        async Task<PublishEventResponse> PublishLocalAsync(byte[] payload)
         {
             await FenceCheck.RequireAsync(headers.Options.Fence, context);
             var targets = bus.PublishLocal(name, payload, headers.Options.Reason);

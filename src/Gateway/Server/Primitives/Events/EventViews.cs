@@ -10,7 +10,7 @@ internal static class EventViews
         item.Sequence, item.Topic, EventScopes.Cluster, Times.Of(item.At), JsonElement.Parse(item.Payload.Span), item.From, item.Reason);
 
     public static BusEventView Of(LocalEvent item) => new(
-        Id: null, item.Topic, EventScopes.Local, item.At, item.Payload, item.From, item.Reason);
+        Id: null, item.Topic, EventScopes.Local, item.At, JsonElement.Parse(item.Payload.Span), item.From, item.Reason);
 
     public static EventRoutingView Of(EventRouting routing) => new(routing.Version, [.. routing.Rules.Select(Of)]);
 

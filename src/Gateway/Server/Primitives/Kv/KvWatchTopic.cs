@@ -71,8 +71,10 @@ public sealed class KvWatchTopic(string name, string prefix, ClusterClient clust
 
     private KvWatchPayload All(ClusterState state)
     {
-        var keys = state.Kv.Range(prefix).Select(item => KvViews.OfWatched(item, state.Calendar)).Take(ShownItems).ToList();
-        var total = keys.Count < ShownItems ? keys.Count : state.Kv.CountOf(prefix);
+        var budget = new PageBudget();
+        var views = state.Kv.Range(prefix).Select(item => KvViews.OfWatched(item, state.Calendar)).Take(ShownItems);
+        var keys = budget.Take(views, key => key.Truncated ? 0 : key.Size);
+        var total = keys.Count < ShownItems && !budget.IsSpent ? keys.Count : state.Kv.CountOf(prefix);
         return new KvWatchPayload(keys, total, []);
     }
 

@@ -27,7 +27,7 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
         found = [.. parts.Any(part => part.IsDown) ? found.OrderByDescending(item => item.Position, StringComparer.Ordinal) : found.OrderBy(item => item.Position, StringComparer.Ordinal)];
 
         // The next page begins behind a position, so that all items that share the last one belong to this page.
-        var end = Math.Min(found.Count, offset + page.Limit);
+        var end = EndOf(found, parts, offset, page.Limit);
         while (offset == 0 && end > 0 && end < found.Count && found[end].Position == found[end - 1].Position)
         {
             end++;
@@ -41,6 +41,26 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
         {
             Missing = parts.Select(part => part.Missing).OfType<MissingRegion>().ToList() is { Count: > 0 } missing ? missing : null,
         }).ExecuteAsync(context);
+    }
+
+    /// <summary>A part can end early because of its size. The order of the items after its last one is then unknown.</summary>
+    private static int EndOf(List<Item> found, Part[] parts, int offset, int limit)
+    {
+        var known = found.Count;
+        foreach (var part in parts.Where(part => part is { HasMore: true, Items.Count: > 0 }))
+        {
+            known = Math.Min(known, found.IndexOf(part.Items[^1]) + 1);
+        }
+
+        if (known <= offset && Array.Exists(parts, part => part.HasMore))
+        {
+            throw new InvalidArgumentException(
+                PageQuery.OffsetField,
+                $"'{PageQuery.OffsetField}' skips more than {RegionPart.MaxBytes >> 20} MiB of a region. Continue with 'cursor'.");
+        }
+
+        var views = new PageBudget().Take(found.Take(known).Skip(offset).Take(limit).Select(item => item.View));
+        return Math.Min(known, offset + views.Count);
     }
 
     private async Task<Part> AskAsync(HttpContext context, RequestDelegate handler, string region, long limit)
