@@ -14,9 +14,17 @@ internal sealed partial class YamlSource(string text)
     /// <summary>Aliases of aliases can make a small file expand without bound.</summary>
     private const int MaxValues = 1_000_000;
 
+    /// <summary>So can many aliases of one long text.</summary>
+    private const int MaxAliasedCharacters = 16_000_000;
+
+    /// <summary>YAML's own limit for a key on one line. The path of each nested value repeats the key.</summary>
+    private const int MaxKeyLength = 1024;
+
     private readonly Parser _parser = new(new StringReader(text));
-    private readonly Dictionary<AnchorName, (SourceNode Node, int Values)> _anchors = [];
+    private readonly Dictionary<AnchorName, (SourceNode Node, int Values, long Characters)> _anchors = [];
     private int _values;
+    private long _characters;
+    private long _aliasedCharacters;
 
     /// <summary>The field that was read last.</summary>
     public string Path { get; private set; } = "";
@@ -115,6 +123,8 @@ internal sealed partial class YamlSource(string text)
 
         var line = (int)start.Start.Line;
         var valuesBefore = _values++;
+        var charactersBefore = _characters;
+        _characters += (start as Scalar)?.Value.Length ?? 0;
         SourceNode node = start switch
         {
             Scalar scalar => new SourceNode.Scalar(line, scalar.Value, scalar.Style != ScalarStyle.Plain || !scalar.Tag.IsEmpty),
@@ -123,7 +133,7 @@ internal sealed partial class YamlSource(string text)
         };
         if (!start.Anchor.IsEmpty)
         {
-            _anchors[start.Anchor] = (node, _values - valuesBefore);
+            _anchors[start.Anchor] = (node, _values - valuesBefore, _characters - charactersBefore);
         }
 
         return node;
@@ -136,7 +146,14 @@ internal sealed partial class YamlSource(string text)
             throw Error(alias, "The alias has no anchor before it. Put a value that begins with '*' in quotes.");
         }
 
+        _characters += anchor.Characters;
+        _aliasedCharacters += anchor.Characters;
         _values += anchor.Values;
+        if (_aliasedCharacters > MaxAliasedCharacters)
+        {
+            throw Error(alias, $"The aliases expand to more than {MaxAliasedCharacters} characters.");
+        }
+
         return _values <= MaxValues ? anchor.Node : throw Error(alias, $"The aliases expand to more than {MaxValues} values.");
     }
 
@@ -159,6 +176,11 @@ internal sealed partial class YamlSource(string text)
         {
             var start = _parser.Current!;
             var key = Read(path, depth) as SourceNode.Scalar ?? throw Error(start, "A key must be a string.");
+            if (key.Text.Length > MaxKeyLength)
+            {
+                throw Error(start, $"A key can have at most {MaxKeyLength} characters.");
+            }
+
             var value = Read(ConfigErrors.Join(path, key.Text), depth);
             if (key is not { Text: "<<", IsQuoted: false })
             {

@@ -108,6 +108,14 @@ public sealed class ConfigFileTests
         "Look.\n", (string?)Read($"rules:\n  a:\n    advice: |\n      Look.{ending}").Objects.Values.Single()["advice"]);
 
     [Fact]
+    public void AliasesOfALongText_AreAnError()
+    {
+        var text = $"a: &long {new string('x', 500_000)}\nb: [{string.Join(',', Enumerable.Repeat("*long ", 2000))}]";
+
+        Assert.Contains("more than 16000000 characters", Assert.Throws<ExitException>(() => Read(text)).Details[0]);
+    }
+
+    [Fact]
     public void DeepNestingAndExpandingAliases_AreErrors()
     {
         var aliases = Enumerable.Range(1, 30).Select(level => $"a{level}: &a{level} [*a{level - 1}, *a{level - 1}]")
