@@ -31,8 +31,11 @@ public static class GatewayServiceCollectionExtensions
 
         // A hub call can carry the same value as a request body.
         services.AddOptions<HubOptions<LiveHub>>()
-            .Configure<IOptions<GatewayOptions>>((hub, gateway) => hub.MaximumReceiveMessageSize += gateway.Value.MaxPayloadBytes);
-        services.AddSingleton<IHubProtocol>(provider => new OptionalArguments(new JsonHubProtocol(provider.GetRequiredService<IOptions<JsonHubProtocolOptions>>())));
+            .Configure<IOptions<GatewayOptions>>((hub, gateway) =>
+                hub.MaximumReceiveMessageSize = HubBodyLimit.MaxMessageBytes(gateway.Value.MaxPayloadBytes));
+        services.AddSingleton<IHubProtocol>(provider => new OptionalArguments(
+            new JsonHubProtocol(provider.GetRequiredService<IOptions<JsonHubProtocolOptions>>()),
+            provider.GetRequiredService<IOptions<GatewayOptions>>().Value.MaxPayloadBytes));
         return builder;
     }
 

@@ -49,7 +49,7 @@ internal static class AlertEndpoints
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        GatewayRecordRefused { IsFull: true } => new(ApiProblems.LimitReached, "The storage for alerts, rules, silences and channels is full. Delete some."),
+        GatewayRecordRefused { IsFull: true } => RecordBudget.TableFull(),
         GatewayRecordRefused => ApiProblems.Overload("The alert has just changed."),
         _ => null,
     };

@@ -38,11 +38,7 @@ internal static class OutageWrite
             {
                 if (needsLog || (!mustQueue && cluster.IsCurrent()))
                 {
-                    if (!await RecordBudget.TryMakeRoomAsync(cluster, command, context.RequestAborted))
-                    {
-                        return new GatewayRecordRefused(IsFull: true);
-                    }
-
+                    await RecordBudget.RequireRoomAsync(cluster, command, context.RequestAborted);
                     return await cluster.ExecuteAsync(command, headers, context);
                 }
             }

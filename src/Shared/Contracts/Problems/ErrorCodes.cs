@@ -50,6 +50,12 @@ public static class ErrorCodes
     /// <summary>The body, or the member named in <c>field</c>, is too large.</summary>
     public const string PayloadTooLarge = "payload_too_large";
 
+    /// <summary>The path and the query together are longer than 8 KiB.</summary>
+    public const string UriTooLong = "uri_too_long";
+
+    /// <summary>The headers together are larger than 32 KiB.</summary>
+    public const string HeadersTooLarge = "headers_too_large";
+
     /// <summary>The path or the object does not exist.</summary>
     public const string NotFound = "not_found";
 
@@ -148,7 +154,9 @@ public static class ErrorCodes
     /// <summary>The document has a different revision. <c>current</c> has its <c>rev</c> and <c>value</c>.</summary>
     public const string RevConflict = "rev_conflict";
 
-    /// <summary>The limit on collections, read replicas, blobs, uploads or chunks, or on a bond, is reached.</summary>
+    /// <summary>
+    /// A limit is reached, such as that on the work of one request, on collections or on blobs. The detail names it.
+    /// </summary>
     public const string LimitReached = "limit_reached";
 
     /// <summary>The change log does not continue from the read replica's position. <c>lastSequence</c> is the newest change.</summary>

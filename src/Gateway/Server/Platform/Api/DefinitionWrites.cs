@@ -129,11 +129,7 @@ internal static class DefinitionWrites
             }
         }
 
-        if (!await RecordBudget.TryMakeRoomAsync(cluster, put, context.RequestAborted))
-        {
-            return new GatewayRecordRefused(IsFull: true);
-        }
-
+        await RecordBudget.RequireRoomAsync(cluster, put, context.RequestAborted);
         var result = await precondition.MergeAsync(
             put with { Expected = expected ?? put.Expected }, cluster, headers, context);
         if (result is GatewayRecordRefused { IsFull: false })

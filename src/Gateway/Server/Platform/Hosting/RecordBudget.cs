@@ -8,7 +8,11 @@ namespace Quorate.Server.Platform.Hosting;
 /// <param name="IsEvictable">
 /// Whether its oldest records are deleted to make room. Otherwise its write is refused.
 /// </param>
-internal sealed record RecordLimit(string Prefix, long MaxBytes, long Leaves, bool IsEvictable = false);
+internal sealed record RecordLimit(string Prefix, long MaxBytes, long Leaves, bool IsEvictable = false)
+{
+    /// <summary>What users call the records, if their requests can exceed <see cref="MaxBytes"/>.</summary>
+    public string? Noun { get; init; }
+}
 
 /// <summary>
 /// Shares the table of gateway records among its stores. The ordinary stores together leave a quarter of it free for
@@ -37,11 +41,11 @@ internal static class RecordBudget
     public static readonly RecordLimit BackupDownloads = new("downloaded-backup/", Unlimited, Leaves: 0);
 
     // A flood of alerts leaves room for silences, and both leave room for systems and channels.
-    public static readonly RecordLimit Silences = new("silence/", 512 * KiB, Leaves: 128 * KiB);
+    public static readonly RecordLimit Silences = new("silence/", 512 * KiB, Leaves: 128 * KiB) { Noun = "silences" };
     public static readonly RecordLimit Alerts = new("alert/", Unlimited, Leaves: 256 * KiB);
 
     public static readonly RecordLimit Rules = new("rule/", Unlimited, Reserve);
-    public static readonly RecordLimit RuleOverrides = new("rule-override/", 384 * KiB, Reserve);
+    public static readonly RecordLimit RuleOverrides = new("rule-override/", 384 * KiB, Reserve) { Noun = "overrides" };
     public static readonly RecordLimit Views = new("view/", Unlimited, Reserve);
     public static readonly RecordLimit Leases = new("consume/", 1536 * KiB, Reserve);
     public static readonly RecordLimit Incidents = new("incident/", 1024 * KiB, Reserve);
@@ -69,6 +73,32 @@ internal static class RecordBudget
         Incidents, Schedules, Reach, ReplayCheckpoints, OffsetChanges, KnownKeys, JobPreviews, JobOperations,
     ];
 
+    /// <summary>The error of a write that does not fit into the table.</summary>
+    public static ProblemResult TableFull() => new(
+        ApiProblems.LimitReached,
+        $"Alerts, rules, silences, channels, views and systems share {GatewayRecordTable.MaxBytes >> 20} MiB, "
+            + "and the part that this record may use is full. Delete some.");
+
+    /// <summary>Evicts what a user's write needs.</summary>
+    /// <exception cref="RefusedRequestException">The write does not fit. The error names the limit.</exception>
+    public static async Task RequireRoomAsync(ClusterClient cluster, GatewayRecordPut put, CancellationToken cancel)
+    {
+        if (await TryMakeRoomAsync(cluster, put, cancel))
+        {
+            return;
+        }
+
+        var limit = LimitOf(put.Name);
+        var others = cluster.Peek(state => state.GatewayRecords.Range(limit.Prefix).Where(each => each.Name != put.Name).Sum(SizeOf));
+        if (limit.Noun is null || others + GatewayRecordTable.SizeOf(put.Name, put.Value.Length) <= limit.MaxBytes)
+        {
+            throw new RefusedRequestException(TableFull());
+        }
+
+        var detail = $"The {limit.Noun} can have at most {limit.MaxBytes / KiB} KiB together. Delete some.";
+        throw new RefusedRequestException(new(ApiProblems.LimitReached, detail));
+    }
+
     /// <summary>Evicts what a write needs.</summary>
     /// <returns>False if the write does not fit. Nothing is evicted then.</returns>
     public static Task<bool> TryMakeRoomAsync(ClusterClient cluster, GatewayRecordPut put, CancellationToken cancel)
@@ -78,8 +108,7 @@ internal static class RecordBudget
             return Task.FromResult(true);
         }
 
-        var limit = All.First(each => put.Name.StartsWith(each.Prefix, StringComparison.Ordinal));
-        return TryMakeRoomAsync(cluster, limit, put.Name, put.Value.Length, cancel);
+        return TryMakeRoomAsync(cluster, LimitOf(put.Name), put.Name, put.Value.Length, cancel);
     }
 
     /// <inheritdoc cref="TryMakeRoomAsync(ClusterClient, GatewayRecordPut, CancellationToken)"/>
@@ -163,6 +192,8 @@ internal static class RecordBudget
             return false;
         }
     }
+
+    private static RecordLimit LimitOf(string name) => All.First(each => name.StartsWith(each.Prefix, StringComparison.Ordinal));
 
     private static long SizeOf(GatewayRecord record) => GatewayRecordTable.SizeOf(record.Name, record.Value.Length);
 }

@@ -9,9 +9,10 @@ namespace Quorate.Server.Platform.Hosting;
 /// </summary>
 internal sealed class RequestHeadLimits : IStartupFilter
 {
+    public const int MaxLine = 8 << 10;
+
     /// <summary>The size of Kestrel's request buffer, which is the most that it allows.</summary>
     private const int MaxWithPosition = 1 << 20;
-    private const int MaxLine = 8 << 10;
     private const int MaxHeaders = 32 << 10;
 
     public static void Raise(KestrelServerLimits limits)
@@ -27,14 +28,14 @@ internal sealed class RequestHeadLimits : IStartupFilter
     {
         if (IsLineTooLong(context.Request))
         {
-            context.Response.StatusCode = StatusCodes.Status414UriTooLong;
-            return Task.CompletedTask;
+            var detail = $"The path and the query can have at most {MaxLine >> 10} KiB together.";
+            return new ProblemResult(ApiProblems.UriTooLong, detail).ExecuteAsync(context);
         }
 
         if (HeaderLength(context.Request) > MaxHeaders)
         {
-            context.Response.StatusCode = StatusCodes.Status431RequestHeaderFieldsTooLarge;
-            return Task.CompletedTask;
+            var detail = $"The headers can have at most {MaxHeaders >> 10} KiB together, including cookies.";
+            return new ProblemResult(ApiProblems.HeadersTooLarge, detail).ExecuteAsync(context);
         }
 
         return next(context);

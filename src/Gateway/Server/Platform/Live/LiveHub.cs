@@ -39,6 +39,7 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
             throw new HubException($"A subscription can have at most {MaxTopics} topics.");
         }
 
+        RequireNames(topics);
         var (caller, rights, own) = Admit();
         var all = own.GetRequiredService<LiveTopics>();
         var names = topics.Distinct(StringComparer.Ordinal).ToList();
@@ -68,6 +69,32 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
         (own, rights) => own.GetRequiredService<IRecordTails>()
             .Tail(Names.Require("system", system), Names.Require("topic", topic), TailOptionsOf(options), rights, cancel),
         cancel);
+
+    /// <summary>A topic has the limits of the equivalent REST request.</summary>
+    private static void RequireNames(string?[] topics)
+    {
+        try
+        {
+            for (var i = 0; i < topics.Length; i++)
+            {
+                var topic = topics[i] ?? throw new HubException($"'topics[{i}]' must be the name of a topic, but is null.");
+                if (topic.StartsWith(Topics.KvWatch, StringComparison.Ordinal))
+                {
+                    Names.RequireText("prefix", topic[Topics.KvWatch.Length..], Names.MaxBytes);
+                }
+                else if (topic.StartsWith(Topics.Bus, StringComparison.Ordinal))
+                {
+                    Names.RequireText("pattern", topic[Topics.Bus.Length..], Names.MaxBytes);
+                }
+
+                Names.RequireText($"topics[{i}]", topic, RequestHeadLimits.MaxLine);
+            }
+        }
+        catch (InvalidArgumentException error)
+        {
+            throw new HubException(error.Message);
+        }
+    }
 
     /// <summary>SignalR sends only the message of a <see cref="HubException"/> to the caller.</summary>
     private static async IAsyncEnumerable<LiveMessage> WithHubErrorsAsync(IAsyncEnumerable<LiveMessage> source)

@@ -10,7 +10,7 @@ namespace Quorate.Server.Platform.Live;
 /// The hub's JSON protocol, in which arguments at the end of a call may be left out: they are null then. By itself the protocol refuses a call with
 /// another number of arguments than the method has.
 /// </summary>
-internal sealed class OptionalArguments(JsonHubProtocol json) : IHubProtocol
+internal sealed class OptionalArguments(JsonHubProtocol json, int maxPayloadBytes) : IHubProtocol
 {
     public string Name => json.Name;
 
@@ -25,6 +25,7 @@ internal sealed class OptionalArguments(JsonHubProtocol json) : IHubProtocol
         var before = input;
         if (!json.TryParseMessage(ref input, binder, out message))
         {
+            HubBodyLimit.RequireRoom(input.Length, maxPayloadBytes);
             return false;
         }
 

@@ -36,6 +36,7 @@ internal static class WatchEndpoints
     private static EventStream<LiveMessage> WatchEvents(HttpRequest request, ResumePoint after, LiveFeed feed, LiveTopics topics, HttpContext context)
     {
         var pattern = request.Query[Pattern].ToString();
+        Names.RequireText(Pattern, pattern, Names.MaxBytes);
         var topic = Topics.Bus + (pattern.Length == 0 ? Everything : pattern);
         return topics.Exists(topic)
             ? Follow(context, feed, topic, after)

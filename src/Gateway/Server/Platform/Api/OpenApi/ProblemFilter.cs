@@ -13,7 +13,8 @@ internal sealed class ProblemFilter : IOperationFilter
     private static readonly ProblemKind[] OfBodies =
         [ApiProblems.MalformedBody, ApiProblems.BodyTimeout, ApiProblems.PayloadTooLarge, ApiProblems.UnsupportedMediaType];
 
-    private static readonly ProblemKind[] OfAll = [ApiProblems.ForeignHost, ApiProblems.Internal];
+    private static readonly ProblemKind[] OfAll =
+        [ApiProblems.ForeignHost, ApiProblems.UriTooLong, ApiProblems.HeadersTooLarge, ApiProblems.Internal];
 
     private static readonly Dictionary<string, IOpenApiHeader> RetryAfter = new()
     {
