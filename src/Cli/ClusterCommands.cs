@@ -46,6 +46,11 @@ internal static class ClusterCommands
 
     private static string RaftSummary(Topology cluster)
     {
+        if (cluster.IsStalled)
+        {
+            return "Committed entries are not applied, so writes time out.";
+        }
+
         if (cluster.UnreachableLeader is { } leader)
         {
             return $"{leader} is the leader, but the gateway does not reach it, and so rejects writes.";

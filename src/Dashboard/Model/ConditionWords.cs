@@ -20,6 +20,11 @@ internal static class ConditionWords
     /// <summary>Why a gateway rejects writes although the cluster may have a quorum; null in every other case.</summary>
     public static string? OfGateway(Topology topology, Text text)
     {
+        if (topology.IsStalled)
+        {
+            return text["Quorum.NotApplying"];
+        }
+
         if (topology.UnreachableLeader is { } leader)
         {
             return text["Quorum.LeaderNotReachable", leader];

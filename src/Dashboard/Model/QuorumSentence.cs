@@ -13,7 +13,7 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
             return new QuorumSentence(Severity.Unknown, text["Quorum.Unknown"]);
         }
 
-        if (topology.Consortium is { } consortium)
+        if (topology is { Consortium: { } consortium, IsStalled: false })
         {
             var consensus = ConsensusWords.Sentence(consortium, text);
             return consensus with { Brief = consensus.Severity == Severity.Critical ? text["Quorum.None"] : Degraded(text) };

@@ -35,6 +35,19 @@ public sealed class NodeFindingsTests
         Assert.Equal(cause == NodeCauses.QuorumLost, summary.Contains("no quorum", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(StopEffects.NeedsLeader, "One more failure can stop writes")]
+    [InlineData(StopEffects.WritesStop, "One more failure will stop writes")]
+    public void StopOfWrites_IsCertain_OnlyIfAnOutlookPredictsIt(string effect, string expected)
+    {
+        var topology = TopologyOf("healthy healthy partitioned") with { HasQuorum = true, FaultTolerance = 0 };
+        var nodes = topology.Nodes.Select(node => node with { IfStopped = new(effect) });
+
+        var finding = NodeFindings.NoSpare(new ClusterFacts(topology with { Nodes = [.. nodes] }));
+
+        Assert.StartsWith(expected, finding.Sentence(ProblemKinds.NoSpareVoter));
+    }
+
     private static Topology TopologyOf(string conditions)
     {
         var topology = StagedFaults.TopologyOf(DateTimeOffset.UnixEpoch, _ => (NodeConditions.Healthy, false));

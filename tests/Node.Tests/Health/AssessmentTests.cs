@@ -22,6 +22,16 @@ public sealed class AssessmentTests
     }
 
     [Fact]
+    public void Node_whose_leader_applies_instead_of_reading_is_not_partitioned()
+    {
+        _cluster.Applied["n1"] = _cluster.Positions["n1"];
+        _cluster.Cut("n2", "n1");
+
+        Assert.DoesNotContain(Partitioned, _cluster.Run(30));
+        Assert.Equal(Behind, _cluster["n1"].Condition);
+    }
+
+    [Fact]
     public void Node_that_a_peer_still_hears_is_never_down()
     {
         _cluster.Silent.Add("n2");

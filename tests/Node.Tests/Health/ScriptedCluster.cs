@@ -44,6 +44,9 @@ internal sealed class ScriptedCluster
     /// <summary>The most entries that a node receives in each step. Other nodes keep up.</summary>
     public Dictionary<string, int> Rates { get; } = [];
 
+    /// <summary>The last entry that a node applies. Other nodes apply all that they have.</summary>
+    public Dictionary<string, long> Applied { get; } = [];
+
     public NodeAssessment this[string id] => Assessment.Nodes.Single(node => node.Id == id);
 
     public LinkQuality Link(string from, string to) =>
@@ -104,10 +107,11 @@ internal sealed class ScriptedCluster
 
         var isLeader = id == "n1";
         var index = new LogIndex(Positions[id]);
+        var applied = new LogIndex(Applied.GetValueOrDefault(id, index.Value));
         var members = isLeader ? _ids.ConvertAll(ProgressOf) : [];
         var contacts = _ids.Where(peer => peer != id).Select(peer => ContactOf(peer, id));
         var status = new NodeStatus(
-            new(id), isLeader ? RaftRole.Leader : RaftRole.Follower, new Term(1), new("n1"), new("n1"), index, index,
+            new(id), isLeader ? RaftRole.Leader : RaftRole.Follower, new Term(1), new("n1"), new("n1"), index, applied,
             index, default, Membership.Of(_ids.Select(each => new NodeId(each))), Silence("n1", id), members, [],
             default, default, 0, 0, 0, HasRoom: true, Ending.Contains(id) ? NodeStatus.ShuttingDown : null, Mark: null)
         {

@@ -29,6 +29,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
+    private readonly Lock _sweeping = new();
     private volatile IReadOnlyList<INodeLink> _links;
     private readonly ClusterClientOptions _options;
     private readonly Timer _sweeper;
@@ -54,7 +55,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
         _options = options;
 
         // The callback reads the field, so the timer starts only after the assignment.
-        _sweeper = new Timer(_ => Sweep(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _sweeper = new Timer(_ => SweepAlone(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         foreach (var link in links)
         {
             link.Attach(this);
@@ -377,6 +378,24 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     {
         _leader = null;
         FailOverReads();
+    }
+
+    /// <summary>While a long entry holds the gate, each tick would block another thread of the pool.</summary>
+    private void SweepAlone()
+    {
+        if (!_sweeping.TryEnter())
+        {
+            return;
+        }
+
+        try
+        {
+            Sweep();
+        }
+        finally
+        {
+            _sweeping.Exit();
+        }
     }
 
     private void Sweep()

@@ -36,7 +36,8 @@ internal sealed record ClusterAssessment
     /// <param name="now">By a monotonic clock.</param>
     public ClusterAssessment Next(IReadOnlyList<NodeReport> reports, TimeSpan electionTimeout, TimeSpan now)
     {
-        var evidence = new ClusterEvidence(reports, electionTimeout);
+        var busy = Nodes.Where(node => node.IsBusy(now)).Select(node => node.Node).ToList();
+        var evidence = new ClusterEvidence(reports, electionTimeout, busy);
         List<NodeAssessment> nodes = [];
         List<LinkAssessment> links = [];
         foreach (var from in reports)

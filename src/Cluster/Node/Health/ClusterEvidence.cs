@@ -26,13 +26,16 @@ internal sealed class ClusterEvidence
     private const double MaxRoundTripShare = 0.8;
 
     private readonly IReadOnlyList<NodeReport> _reports;
+    private readonly IReadOnlyList<NodeId> _busy;
     private readonly Dictionary<NodeId, NodeStatus> _statuses = [];
     private readonly TimeSpan _raftSilenceLimit;
 
     /// <param name="electionTimeout">The longest. It limits the silence between nodes that send no probes.</param>
-    public ClusterEvidence(IReadOnlyList<NodeReport> reports, TimeSpan electionTimeout)
+    /// <param name="busy">The nodes that have long been applying one entry.</param>
+    public ClusterEvidence(IReadOnlyList<NodeReport> reports, TimeSpan electionTimeout, IReadOnlyList<NodeId> busy)
     {
         _reports = reports;
+        _busy = busy;
         _raftSilenceLimit = electionTimeout > SilenceLimit ? electionTimeout : SilenceLimit;
         foreach (var report in reports)
         {
@@ -131,7 +134,9 @@ internal sealed class ClusterEvidence
                 return null;
             }
 
-            return contact.IsConnected && contact.Silence < SilenceLimit;
+            // A leader applies entries on the thread that reads a follower's connection, and reads nothing meanwhile.
+            var carries = contact.IsConnected && contact.Silence < SilenceLimit;
+            return !carries && _busy.Contains(to) ? null : carries;
         }
 
         if (Contact(to, from) is { IsConnected: true } reverse && reverse.SinceEcho < SilenceLimit)

@@ -78,6 +78,12 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
 
     private bool HasRelapsed { get; init; }
 
+    /// <summary>Since when the node has had committed entries to apply, and has applied none.</summary>
+    private TimeSpan? ApplyingSince { get; init; }
+
+    /// <summary>Whether applying has occupied the node for so long that its lack of contact shows nothing.</summary>
+    public bool IsBusy(TimeSpan now) => now - ApplyingSince >= Confirmation;
+
     public NodeAssessment Next(ClusterEvidence cluster, TimeSpan now)
     {
         var next = Observe(cluster, now);
@@ -126,7 +132,18 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
             Silence = status is null ? cluster.SilenceOf(Node) : null,
             Lag = lag,
             CatchUp = catchUp,
+            ApplyingSince = ApplyingStart(status, now),
         };
+    }
+
+    private TimeSpan? ApplyingStart(NodeStatus? status, TimeSpan now)
+    {
+        if (status is null || status.AppliedIndex >= status.CommitIndex)
+        {
+            return null;
+        }
+
+        return status.AppliedIndex == Status?.AppliedIndex ? ApplyingSince ?? now : now;
     }
 
     private string EvidenceOf(ClusterEvidence cluster, TimeSpan now)

@@ -86,6 +86,7 @@ internal sealed class OwnCluster(
 
     private static string WhyUnknown(Topology now) => now switch
     {
+        { IsStalled: true } => "Committed entries are not applied.",
         { UnreachableLeader: { } leader } => $"This gateway does not reach the leader, {leader}.",
         { IsCutOff: true } => "This gateway reaches no node.",
         _ => "The cluster has no quorum.",

@@ -1,4 +1,6 @@
 using Quorate.Gateway.Operations.Health.Recency;
+using Quorate.Gateway.Operations.Health.Rules;
+using Quorate.Server.Cluster.Nodes;
 using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Live;
 
@@ -7,7 +9,7 @@ namespace Quorate.Gateway.Operations.Health;
 /// <summary>Evaluates the health rules of a region, and publishes the problems when they change.</summary>
 internal sealed class HealthMonitor(
     ClusterClient cluster, IEnumerable<IRuleArea> areas, ActiveRules rules, ChangeFeed feed, MonitoringFaults faults,
-    TimeProvider time)
+    TimeProvider time, ITopologySource topology)
 {
     private readonly Lock _gate = new();
     private readonly HealthJudge _judge = new(faults.Report);
@@ -32,7 +34,28 @@ internal sealed class HealthMonitor(
         }
     }
 
-    public ProblemsView Current => Latest.View;
+    /// <summary>An entry that locks the state also blocks the evaluation, so the stall is added to the last one.</summary>
+    public ProblemsView Current
+    {
+        get
+        {
+            var view = Latest.View;
+            if (topology.Current is not { IsStalled: true } stalled || view.Counts.Any(IsOfQuorum))
+            {
+                return view;
+            }
+
+            var rule = HealthRules.All.First(each => each.Kind == ProblemKinds.NoQuorum);
+            var problem = new DescribedProblems().Of(rule, ClusterRules.NotApplying, stalled.LeaderlessSince ?? stalled.At);
+            return view with
+            {
+                Items = [problem, .. view.Items],
+                Counts = [new(problem.Kind, problem.Severity, 1), .. view.Counts],
+            };
+
+            static bool IsOfQuorum(ProblemCount count) => count.Kind == ProblemKinds.NoQuorum;
+        }
+    }
 
     public IReadOnlyList<Verdict> Verdicts => Latest.Verdicts;
 

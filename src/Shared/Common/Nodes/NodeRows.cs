@@ -11,7 +11,7 @@ internal static class NodeRows
         var state = NodeConditions.StateOf(node.Condition);
 
         // A condition outlasts a short election, but no node works without a leader.
-        var lacksLeader = !topology.HasQuorum && topology.UnreachableLeader is null;
+        var lacksLeader = topology is { HasQuorum: false, UnreachableLeader: null, IsStalled: false };
         if (lacksLeader && node is { IsSilent: false, Condition: not NodeConditions.Partitioned })
         {
             state = SystemStates.NoQuorum;

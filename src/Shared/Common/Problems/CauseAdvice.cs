@@ -14,6 +14,8 @@ internal static class CauseAdvice
             "Check the network between the gateway and the leader. Meanwhile, use another gateway.",
         [NodeCauses.NoNodeReachable] =
             "Check that the nodes are running, and the network between the gateway and them.",
+        [NodeCauses.NotApplying] =
+            "Check the CPU and memory of the leader and of the gateway. If the nodes are healthy, use another gateway.",
         [SystemCauses.OutOfMemory] = "Raise maxmemory, or free memory by draining queues and deleting keys.",
         [SystemCauses.SaveFailed] = "Read the Redis log, and fix the disk space or the permissions of its data directory. Writes resume after the next save.",
         [SystemCauses.TooFewReplicas] = "Restore the replicas, or lower min-replicas-to-write.",

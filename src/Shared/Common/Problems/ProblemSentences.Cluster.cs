@@ -7,6 +7,7 @@ internal static partial class ProblemSentences
 {
     private static string? OfQuorum(string kind, QuorumEvidence quorum, Tense t) => (kind, quorum) switch
     {
+        (ProblemKinds.NoQuorum, { IsStalled: true }) => $"Committed entries {t.Are} not applied, so writes {t["time", "timed"]} out.",
         (ProblemKinds.NoQuorum, { LogBackend: { } address }) => $"Writes {t.Are} blocked by the log backend at {address}.",
         (ProblemKinds.NoQuorum, { Leader: { } leader }) =>
             $"Gateway {quorum.Gateway} {t["does", "did"]} not reach the leader, {leader}, so it {t.Rejects} writes.",
@@ -16,6 +17,8 @@ internal static partial class ProblemSentences
         (ProblemKinds.NoSpareVoter, { BrokenLink: { } link }) =>
             $"The leader's failure {t.Can} stop writes: {FaultOf(link, quorum.IsLinkSlow, t)}.",
         (ProblemKinds.NoSpareVoter, { HealthyVoters: null }) => $"The spare voters {t.Cannot} be counted without a leader.",
+        (ProblemKinds.NoSpareVoter, { IsStopCertain: false }) =>
+            $"One more failure {t.Can} stop writes: {quorum.HealthyVoters} of {quorum.Voters} voters {t.Are} healthy.",
         (ProblemKinds.NoSpareVoter, _) => $"One more failure {t["will", "would"]} stop writes: "
             + $"{quorum.HealthyVoters} of {quorum.Voters} voters {t.Are} healthy.",
         (ProblemKinds.LeadersLost, _) =>

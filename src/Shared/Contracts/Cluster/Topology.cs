@@ -25,7 +25,7 @@ public static partial class Routes
 /// <param name="Leader">The id of the leader; null while no leader has a quorum.</param>
 /// <param name="Term">The highest term any node reports.</param>
 /// <param name="LeaderSince">When the current leader was elected.</param>
-/// <param name="HasQuorum">Whether this gateway reaches a leader that a majority of voters follows.</param>
+/// <param name="HasQuorum">Whether this gateway reaches a leader that a majority of voters follows, and entries are applied.</param>
 /// <param name="Voters">Number of voting members.</param>
 /// <param name="HealthyVoters">The voters that could take over now, and the leader.</param>
 /// <param name="FaultTolerance">
@@ -61,8 +61,15 @@ public sealed record Topology(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? UnreachableLeader { get; init; }
 
-    /// <summary>Whether this gateway's own lack of contact explains a false <see cref="HasQuorum"/>.</summary>
-    internal bool IsCutOff => UnreachableLeader is not null || (Engine is null && Consortium is null && ReachesNoNode);
+    /// <summary>
+    /// Whether the leader or this gateway has applied no committed entry for 5 seconds. Writes then time out, and
+    /// <c>hasQuorum</c> is false.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStalled { get; init; }
+
+    /// <summary>Whether <see cref="HasQuorum"/> is false although the nodes may have a leader.</summary>
+    internal bool IsCutOff => IsStalled || UnreachableLeader is not null || (Engine is null && Consortium is null && ReachesNoNode);
 
     /// <summary>False if the voters that are known to be down already explain a lost quorum.</summary>
     private bool ReachesNoNode =>

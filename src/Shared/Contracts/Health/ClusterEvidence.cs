@@ -13,6 +13,14 @@ public sealed record QuorumEvidence
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? HealthyVoters { get; init; }
 
+    /// <summary>Whether writes are certain to stop with the failure of some voter.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStopCertain { get; init; }
+
+    /// <summary>Whether committed entries are not applied.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStalled { get; init; }
+
     /// <summary>The gateway whose own lack of contact is the problem.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Gateway { get; init; }

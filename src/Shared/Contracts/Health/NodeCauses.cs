@@ -18,6 +18,9 @@ public static class NodeCauses
     /// <summary>The gateway reaches no node, so it does not know whether the cluster has a quorum.</summary>
     public const string NoNodeReachable = "no_node_reachable";
 
+    /// <summary>The leader or the gateway has stopped applying committed entries.</summary>
+    public const string NotApplying = "not_applying";
+
     /// <summary>The nodes that the gateway reaches have no leader.</summary>
     public const string QuorumLost = "quorum_lost";
 }

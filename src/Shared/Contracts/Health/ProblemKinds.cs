@@ -42,7 +42,7 @@ public static class ProblemKinds
     /// <summary>A Redis, Kafka or etcd does not answer, or refuses the credentials. Detail: why.</summary>
     public const string SystemAway = "system_away";
 
-    /// <summary>One more failure of a voter stops writes. Value: voters that are healthy.</summary>
+    /// <summary>One more failure of a voter can stop writes. Value: voters that are healthy.</summary>
     public const string NoSpareVoter = "no_spare_voter";
 
     /// <summary>A node does not take part. Detail: one of <see cref="NodeConditions"/>.</summary>

@@ -62,6 +62,8 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
                 new(AlertEndings.Cleared, $"{node.Id} is back."),
             { Kind: ProblemKinds.NodeBehind } when node?.Condition == NodeConditions.Healthy =>
                 new(AlertEndings.Cleared, $"{node.Id} had then caught up."),
+            { Cause: NodeCauses.NotApplying } when Topology.HasQuorum =>
+                new(AlertEndings.Cleared, "Entries are applied again."),
             { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum && problem.IsCutOff =>
                 new(AlertEndings.Cleared, "The gateway reaches the leader again."),
             { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum => new(AlertEndings.Cleared, "The quorum is back."),
@@ -97,6 +99,8 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     private DateTimeOffset? _spareLostAt;
     private DateTimeOffset? _startedAt;
     private bool _hasConnected;
+
+    public static Finding NotApplying => OfQuorum(new() { IsStalled = true }, NodeCauses.NotApplying);
 
     public AreaFacts Read(DateTimeOffset now)
     {
@@ -163,6 +167,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     private static IEnumerable<Finding> LostQuorum(ClusterFacts facts) => facts.Topology switch
     {
         { HasQuorum: true } => [],
+        { IsStalled: true } => [NotApplying],
         { Consortium: { } view } => [new(WholeCluster, ConsortiumRules.WhyHalted(view))],
         { Engine: { } engine } =>
             [new(WholeCluster, new() { Quorum = new() { LogBackend = engine.Address }, Error = engine.Failure })],

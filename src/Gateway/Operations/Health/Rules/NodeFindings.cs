@@ -99,7 +99,8 @@ internal static class NodeFindings
         // A log backend can need all of its replicas.
         var needsAll = topology.Engine is not null && missing is [];
         var hasCause = failed is not [] || needsAll;
-        var finding = new Finding(WholeCluster, new() { Quorum = voters }, healthy)
+        var isCertain = topology.Nodes.Any(node => node.IfStopped?.Effect == StopEffects.WritesStop);
+        var finding = new Finding(WholeCluster, new() { Quorum = voters with { IsStopCertain = isCertain } }, healthy)
         {
             IsUnknown = isReturning || !hasCause,
             SuspectedAt = facts.SpareLostAt,

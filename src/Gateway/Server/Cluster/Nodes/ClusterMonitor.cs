@@ -24,16 +24,49 @@ public sealed class ClusterMonitor(
     /// </summary>
     private static readonly TimeSpan MaxClockJitter = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan WatchdogInterval = TimeSpan.FromSeconds(1);
+
     private readonly EmbeddedCluster? _embedded = services.GetService<EmbeddedCluster>();
     private readonly IConsortium? _consortium = services.GetService<IConsortium>();
     private readonly GatewayRegistry? _gateways = services.GetService<GatewayRegistry>();
     private readonly Lock _gate = new();
-    private volatile Topology? _current;
+    private readonly ApplyStall _stall = new();
+    private volatile Reading? _current;
     private volatile ClusterAssessment _assessment = ClusterAssessment.None;
     private DateTimeOffset _origin;
     private DateTimeOffset? _leaderlessSince;
 
-    public Topology Current => _current ?? Refreshed();
+    /// <summary>A reading waits while an entry is applied. The one before it must not be shown for that long.</summary>
+    public Topology Current
+    {
+        get
+        {
+            if (_current is not { } last)
+            {
+                return Refreshed();
+            }
+
+            if (BootClock.Now - last.At < ApplyStall.Limit)
+            {
+                return last.Topology;
+            }
+
+            if (!_gate.TryEnter(Interval))
+            {
+                return ApplyStall.Outdated(last.Topology, id => _embedded?.Find(id) is not null);
+            }
+
+            try
+            {
+                // No reading is blocked: the whole process was paused, or is starved.
+                return Refreshed();
+            }
+            finally
+            {
+                _gate.Exit();
+            }
+        }
+    }
 
     public IReadOnlyList<NodeBelief> Beliefs() =>
     [
@@ -45,15 +78,34 @@ public sealed class ClusterMonitor(
         var feed = services.GetRequiredService<ChangeFeed>();
         var pace = new TopologyPace();
         using var timer = new PeriodicTimer(Interval, TimeProvider.System.OnSharedTicks());
+        using var watchdog = TimeProvider.System.OnSharedTicks()
+            .CreateTimer(_ => PublishIfOutdated(), null, WatchdogInterval, WatchdogInterval);
         do
         {
-            var topology = Refreshed();
-            if (pace.Admits(topology))
-            {
-                feed.Publish(topology);
-            }
+            Refreshed();
+            Publish();
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
+
+        void PublishIfOutdated()
+        {
+            if (BootClock.Now - _current?.At >= ApplyStall.Limit)
+            {
+                Publish();
+            }
+        }
+
+        void Publish()
+        {
+            var topology = Current;
+            lock (pace)
+            {
+                if (pace.Admits(topology))
+                {
+                    feed.Publish(topology);
+                }
+            }
+        }
     }
 
     private Topology Refreshed()
@@ -64,12 +116,26 @@ public sealed class ClusterMonitor(
             var topology = _consortium is not null ? ConsortiumTopology.Of(ofLinks, _consortium.View)
                 : LogLink.Of(cluster) is { } log ? EngineTopology.Of(ofLinks, log)
                 : ofLinks;
+            if (IsStalled(topology))
+            {
+                topology = ApplyStall.Mark(topology);
+            }
+
             _leaderlessSince = topology.Leader is null ? _leaderlessSince ?? topology.At : null;
 
             // A server in memory does not start the registry, whose gateway id needs a file.
             var gateways = _gateways?.ExecuteTask is null ? null : _gateways.List();
-            return _current = topology with { LeaderlessSince = _leaderlessSince, Gateways = gateways };
+            _current = new(topology with { LeaderlessSince = _leaderlessSince, Gateways = gateways }, BootClock.Now);
+            return _current.Topology;
         }
+    }
+
+    /// <summary>In the other modes, the mirror is the only state, and a stall blocks the reading itself.</summary>
+    private bool IsStalled(Topology topology)
+    {
+        var followsNodes = topology is { Loading: null, Engine: null, Consortium: null };
+        var committed = followsNodes ? _assessment.Leader?.CommitIndex.Value : null;
+        return _stall.Observe(cluster.AppliedIndex.Value, committed, BootClock.Now);
     }
 
     private Topology Compose()
@@ -180,4 +246,7 @@ public sealed class ClusterMonitor(
             IsStatusUnknown = known is null,
         };
     }
+
+    /// <param name="At">By the monotonic clock.</param>
+    private sealed record Reading(Topology Topology, TimeSpan At);
 }

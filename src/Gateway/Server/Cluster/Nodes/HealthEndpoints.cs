@@ -27,7 +27,7 @@ internal static class HealthEndpoints
         ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, HttpContext context)
     {
         var ready = await GetReady(cluster, topology, memory, context.RequestAborted);
-        return ready.Result is JsonHttpResult<HealthReport> { Value: { } report } && cluster.Leader is null && !memory.IsExhausted()
+        return ready.Result is JsonHttpResult<HealthReport> { Value: { } report } && !cluster.HasLeader && !memory.IsExhausted()
             && context.RequestServices.GetService<AccessDirectory>() is { KnowsAccounts: true }
                 ? TypedResults.Ok(report)
                 : ready;
@@ -44,6 +44,13 @@ internal static class HealthEndpoints
     private static async Task<Results<Ok<HealthReport>, JsonHttpResult<HealthReport>>> GetReady(
         ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, CancellationToken cancel)
     {
+        if (topology.Current.IsStalled)
+        {
+            // The mirror may be locked, so the report does not read it.
+            var report = new HealthReport(HealthStatuses.NotReady, "Committed entries are not applied.", null, 0);
+            return TypedResults.Json(report, statusCode: StatusCodes.Status503ServiceUnavailable);
+        }
+
         if (memory.IsExhausted())
         {
             return NotReady(cluster, "This gateway has run out of memory. Raise its memory limit, or lower Cluster:QuotaBytes and delete data.");
