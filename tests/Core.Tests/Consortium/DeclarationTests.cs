@@ -104,10 +104,10 @@ public sealed class DeclarationTests
         var hold = log.Apply<CommandResult.LockGranted>(D, new LockAcquire("l", "o", LockMode.Exclusive, Hour, 0, null)).Hold;
         Command[] reads = [.. Enumerable.Repeat(new KvRead("k"), 1000)];
 
-        AssertRejected(RejectionKind.Invalid, log.Apply(D, new Transaction([], reads, [])));
-        var results = log.Apply<CommandResult.Batched>(D, new Batch(reads)).Results;
+        log.Apply<CommandResult.WorkExceeded>(D, new Transaction([], reads, []));
+        var results = log.Apply<CommandResult.Batched>(D, new Batch(reads[..32])).Results;
 
-        Assert.InRange(results.Count(result => result is CommandResult.KvFound), 32, 64);
+        Assert.InRange(results.Count(result => result is CommandResult.KvFound), 16, 31);
         AssertRejected(RejectionKind.LimitReached, log.Apply(D, new KvRead("k")));
         log.Apply<CommandResult.LockRenewed>(D, new LockRenew("l", "o", hold.Token, null));
         log.Apply<CommandResult.KvFound>(A, new KvRead("k"));

@@ -34,7 +34,7 @@ public sealed class WorkLimitTests
         ["stale documents"] = BatchOf(new DocumentPut("c", "large", DocumentTable.Absent, "eu", One), 33),
         ["dequeues"] = BatchOf(new QueueDequeue("q", "c", 4, null, 0), 9),
         ["forwarded copies"] = new EventPublish("fan", Large),
-        ["forwarded operations"] = BatchOf(new EventPublish("fan", MemberLog.JsonOf(1000)), 999),
+        ["forwarded operations"] = BatchOf(new EventPublish("fan", One), 999),
     };
 
     public static TheoryData<string> Cases => [.. Excessive.Keys];

@@ -20,6 +20,9 @@ internal sealed class WorkMeter(ClusterState state)
     /// <summary>Comparing JSON by value parses and sorts both sides.</summary>
     private const long ComparisonFactor = 4;
 
+    /// <summary>Delivering a message or storing an event changes several indexes.</summary>
+    private const long BytesPerMove = 1024;
+
     /// <summary>Shorter writes are not tracked. A command cannot return more than 1,000 of them.</summary>
     private const int MinTrackedBytes = 1024;
 
@@ -30,6 +33,9 @@ internal sealed class WorkMeter(ClusterState state)
     public ClusterState State => state;
 
     public long Bytes { get; private set; }
+
+    /// <summary>Whether further counting is of no use.</summary>
+    public bool IsExceeded => Bytes > MaxBytes;
 
     /// <summary>Whether the first failed operation ends the command, so that it returns one stored value at most.</summary>
     public bool IsAtomic { get; private init; }
@@ -52,8 +58,13 @@ internal sealed class WorkMeter(ClusterState state)
         return new(MaxBytes);
     }
 
-    /// <summary>Counts objects that the command reads or changes.</summary>
+    /// <summary>Counts objects that the command looks up.</summary>
     public void Visits(long items) => Bytes += StateSize.Item * items;
+
+    /// <summary>Counts messages that the command delivers, or events that it stores.</summary>
+    public void Moves(long items) => Bytes += BytesPerMove * items;
+
+    public void Scans(long bytes) => Bytes += bytes;
 
     public void Compares(long bytes) => Bytes += ComparisonFactor * bytes;
 

@@ -14,8 +14,14 @@ public sealed record EventPublish(string Topic, ReadOnlyMemory<byte> Payload) : 
     internal override void CountWork(WorkMeter meter)
     {
         var routing = meter.State.Events.Routing;
+        meter.Scans((long)routing.Rules.Count * Topic.Length);
+        if (meter.IsExceeded)
+        {
+            return;
+        }
+
         var copies = routing.Rules.Count == 0 ? 1 : routing.TargetsOf(Topic).Count;
-        meter.Visits(copies);
+        meter.Moves(copies);
         for (var i = 0; i < copies; i++)
         {
             meter.Returns(Payload.Length);

@@ -34,7 +34,7 @@ internal sealed class DeliveryForecast(MessageQueue queue, WorkMeter meter)
 
     public void Dequeue(int max)
     {
-        if (queue.IsPaused || meter.Bytes > WorkMeter.MaxBytes)
+        if (queue.IsPaused || meter.IsExceeded)
         {
             return;
         }
@@ -56,7 +56,7 @@ internal sealed class DeliveryForecast(MessageQueue queue, WorkMeter meter)
             _position = BrowsePosition.Of(message, MessageState.Ready);
         }
 
-        meter.Visits(count);
+        meter.Moves(count);
         meter.Returns(bytes);
     }
 
@@ -64,7 +64,7 @@ internal sealed class DeliveryForecast(MessageQueue queue, WorkMeter meter)
     {
         var count = Math.Clamp(max, 0, _returnedCount);
         var bytes = Math.Min(_returnedBytes, Math.Max(MessageQueue.MaxDeliveredBytes, _longest));
-        meter.Visits(count);
+        meter.Moves(count);
         meter.Returns(bytes);
         _returnedCount -= count;
         _returnedBytes -= bytes;
