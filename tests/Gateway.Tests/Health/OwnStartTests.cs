@@ -78,7 +78,7 @@ public sealed class OwnStartTests
         hasConnected = true;
         await PlayAsync(NodeConditions.Down, NodeConditions.Partitioned, 4);
         await PlayAsync(NodeConditions.Down, NodeConditions.Healthy, 4);
-        Assert.Contains("One more failure will stop writes", Assert.Single(round.Chat));
+        Assert.Contains("One more failure can stop writes", Assert.Single(round.Chat));
 
         await round.RunAsync(40);
         Assert.Single(round.Chat);

@@ -29,7 +29,6 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
-    private readonly Lock _sweeping = new();
     private volatile IReadOnlyList<INodeLink> _links;
     private readonly ClusterClientOptions _options;
     private readonly Timer _sweeper;
@@ -378,40 +377,6 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     {
         _leader = null;
         FailOverReads();
-    }
-
-    /// <summary>While a long entry holds the gate, each tick would block another thread of the pool.</summary>
-    private void SweepAlone()
-    {
-        if (!_sweeping.TryEnter())
-        {
-            return;
-        }
-
-        try
-        {
-            Sweep();
-        }
-        finally
-        {
-            _sweeping.Exit();
-        }
-    }
-
-    private void Sweep()
-    {
-        lock (_gate)
-        {
-            var now = Environment.TickCount64;
-            RefuseBelowFloor(now);
-            ExpireWrites(now);
-            ExpireReads(now);
-            SendParked();
-            SlowSweepsIfIdle();
-        }
-
-        Flush();
-        FollowMembers(Environment.TickCount64);
     }
 
     // Without the gate: sending takes its time, and a node in this process answers on this very thread.

@@ -39,8 +39,13 @@ internal sealed class HealthMonitor(
     {
         get
         {
-            var view = Latest.View;
-            if (topology.Current is not { IsStalled: true } stalled || view.Counts.Any(IsOfQuorum))
+            if (topology.Current is not { IsStalled: true } stalled)
+            {
+                return Latest.View;
+            }
+
+            var view = _latest.View;
+            if (view.Counts.Any(IsOfQuorum))
             {
                 return view;
             }
