@@ -123,7 +123,8 @@ internal static class IncidentTitle
     {
         { Cause: SystemCauses.OutOfMemory or SystemCauses.RecordsLost or SystemCauses.NoResponse } => problem.Cause,
         { Cause: SystemCauses.OpenTransaction or SystemCauses.NeverCommitted } => problem.Cause,
-        { Cause: NodeCauses.LeaderNotReachable or NodeCauses.NoNodeReachable or NodeCauses.NotApplying } => problem.Cause,
+        { Cause: NodeCauses.LeaderNotReachable or NodeCauses.NoNodeReachable or NodeCauses.NotApplying } =>
+            problem.Cause,
         { Target.Aspect: ProblemTarget.Writes } => ProblemTarget.Writes,
         { Evidence.Lag.State: (SystemStates.Stopped or SystemStates.Stalled) and var state } => state,
         _ when RetryWave.IsIn(problem) => "jobs_failing",

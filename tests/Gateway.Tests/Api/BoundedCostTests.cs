@@ -27,7 +27,8 @@ public sealed class BoundedCostTests(BoundedCostTests.Cluster fixture) : IClassF
 
         var refusal = await api.PostAsync(path, body, (Headers.IdempotencyKey, member));
 
-        Assert.Contains("32 MiB", refusal.Problem(HttpStatusCode.Conflict, ErrorCodes.LimitReached)["detail"].GetString());
+        Assert.Contains("32 MiB",
+            refusal.Problem(HttpStatusCode.Conflict, ErrorCodes.LimitReached)["detail"].GetString());
         Assert.Equal(HttpStatusCode.NotFound, (await api.GetAsync(Routes.Key("marker"))).Status);
     }
 
@@ -41,7 +42,8 @@ public sealed class BoundedCostTests(BoundedCostTests.Cluster fixture) : IClassF
 
         var results = (await _api.PostAsync(path, $$"""{"{{member}}":[{{reads}}]}""")).Ok()["results"];
 
-        Assert.Equal([Large, Large, Large], results.EnumerateArray().Select(result => result.GetProperty("value").GetRawText()));
+        Assert.Equal([Large, Large, Large],
+            results.EnumerateArray().Select(result => result.GetProperty("value").GetRawText()));
     }
 
     [Fact]
@@ -81,7 +83,8 @@ public sealed class BoundedCostTests(BoundedCostTests.Cluster fixture) : IClassF
     [InlineData("local")]
     public async Task Event_WithTooManyLargeCopies_IsRefused(string scope)
     {
-        var rules = Enumerable.Range(0, 40).Select(i => $$"""{"pattern":"fan","action":"forward","target":"copy{{i}}"}""");
+        var rules = Enumerable.Range(0, 40)
+            .Select(i => $$"""{"pattern":"fan","action":"forward","target":"copy{{i}}"}""");
         (await _api.PutAsync(Routes.EventRouting, $$"""{"rules":[{{string.Join(',', rules)}}]}""")).Ok();
 
         var refusal = await _api.PostAsync($"{Routes.Events}/fan", $$"""{"scope":"{{scope}}","payload":{{Large}}}""");
@@ -96,7 +99,8 @@ public sealed class BoundedCostTests(BoundedCostTests.Cluster fixture) : IClassF
         var headers = await _api.SendAsync(HttpMethod.Get, Routes.Kv, null, ("X-Other", new string('x', 33_000)));
 
         Assert.Contains("8 KiB", line.Problem(HttpStatusCode.RequestUriTooLong, ErrorCodes.UriTooLong).Text);
-        Assert.Contains("32 KiB", headers.Problem(HttpStatusCode.RequestHeaderFieldsTooLarge, ErrorCodes.HeadersTooLarge).Text);
+        Assert.Contains("32 KiB",
+            headers.Problem(HttpStatusCode.RequestHeaderFieldsTooLarge, ErrorCodes.HeadersTooLarge).Text);
     }
 
     [Theory]
@@ -132,7 +136,8 @@ public sealed class BoundedCostTests(BoundedCostTests.Cluster fixture) : IClassF
         do
         {
             var subject = Guid.NewGuid() + new string('<', 400);
-            answer = await _api.PostAsync(Routes.Silences, $$"""{"rule":"node_away","subject":"{{subject}}","forMs":600000}""", reason);
+            answer = await _api.PostAsync(
+                Routes.Silences, $$"""{"rule":"node_away","subject":"{{subject}}","forMs":600000}""", reason);
         }
         while ((int)answer.Status < 300);
 

@@ -33,7 +33,8 @@ public sealed class ApplyStallTests
         holder.Start();
         try
         {
-            await Eventually.HoldsAsync(async () => !(await gateway.Api.GetAsync(Routes.Cluster))["hasQuorum"].GetBoolean());
+            await Eventually.HoldsAsync(
+                async () => !(await gateway.Api.GetAsync(Routes.Cluster))["hasQuorum"].GetBoolean());
 
             var status = (await gateway.Api.GetAsync(Routes.Cluster)).Ok();
             Assert.True(status["isStalled"].GetBoolean());

@@ -44,7 +44,9 @@ public static class JsonValues
         return writer.Truncate(start).Byte((byte)JsonTokenType.None).Bytes(json);
     }
 
-    /// <returns>False if the text is not JSON, or if the writer has grown beyond <paramref name="maxLength"/>.</returns>
+    /// <returns>
+    /// False if the text is not JSON, or if the writer has grown beyond <paramref name="maxLength"/>.
+    /// </returns>
     private static bool TryWrite(ByteWriter writer, ReadOnlySpan<byte> json, int maxLength)
     {
         try

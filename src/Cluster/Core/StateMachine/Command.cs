@@ -50,7 +50,9 @@ public abstract record Command
     {
     }
 
-    /// <summary>Whether it can use a value many times. No other command can exceed <see cref="WorkMeter.MaxBytes"/>.</summary>
+    /// <summary>
+    /// Whether it can use a value many times. No other command can exceed <see cref="WorkMeter.MaxBytes"/>.
+    /// </summary>
     internal virtual bool MultipliesWork => false;
 
     /// <summary>The items that it created and that only its result identifies. Also asked with the result that ends its wait.</summary>

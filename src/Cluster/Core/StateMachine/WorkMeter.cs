@@ -14,7 +14,9 @@ internal sealed class WorkMeter(ClusterState state)
 {
     public const long MaxBytes = 32 << 20;
 
-    /// <summary>One value counts for no more than this, so that a value of any size can be read and published.</summary>
+    /// <summary>
+    /// One value counts for no more than this, so that a value of any size can be read and published.
+    /// </summary>
     private const long MaxValueBytes = MaxBytes / 2;
 
     /// <summary>Comparing JSON by value parses and sorts both sides.</summary>
@@ -37,7 +39,9 @@ internal sealed class WorkMeter(ClusterState state)
     /// <summary>Whether further counting is of no use.</summary>
     public bool IsExceeded => Bytes > MaxBytes;
 
-    /// <summary>Whether the first failed operation ends the command, so that it returns one stored value at most.</summary>
+    /// <summary>
+    /// Whether the first failed operation ends the command, so that it returns one stored value at most.
+    /// </summary>
     public bool IsAtomic { get; private init; }
 
     public static long Of(Command command, ClusterState state)

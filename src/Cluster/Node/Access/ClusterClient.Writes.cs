@@ -98,7 +98,9 @@ public sealed partial class ClusterClient
 
     // A retry may have an answer already, and goes the long way; but not one of what the format has never allowed.
     private static Func<ClusterState, CommandResult?> RefusalOf(Command command, WriteOptions options) =>
-        state => (options is { Session: null, IdempotencyKey: null, Fence: null } ? state.WouldRefuse(command) : state.Formats.Refuse(command))
+        state => (options is { Session: null, IdempotencyKey: null, Fence: null }
+                ? state.WouldRefuse(command)
+                : state.Formats.Refuse(command))
             ?? state.WouldRefuseWork(command, options.Session, options.IdempotencyKey);
 
     private PendingWrite Begin(Command command, WriteOptions options)

@@ -89,7 +89,8 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         {
             // The narrowed period lets the database skip the partitions and index entries that were read.
             var (first, last) = range.OldestFirst ? (Math.Max(from, at), to - 1) : (from, Math.Min(to - 1, at));
-            var query = new RecordQuery(range.Kind, range.Region, first, last) { NewestFirst = !range.OldestFirst, After = (at, key), Limit = chunk };
+            var query = new RecordQuery(range.Kind, range.Region, first, last)
+                { NewestFirst = !range.OldestFirst, After = (at, key), Limit = chunk };
             rows = await ReadAsync((database, limit) => ReadChunkAsync(database, query, range.Gaps, limit), cancel);
             foreach (var row in rows)
             {

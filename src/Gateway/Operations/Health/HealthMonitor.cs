@@ -34,7 +34,9 @@ internal sealed class HealthMonitor(
         }
     }
 
-    /// <summary>An entry that locks the state also blocks the evaluation, so the stall is added to the last one.</summary>
+    /// <summary>
+    /// An entry that locks the state also blocks the evaluation, so the stall is added to the last one.
+    /// </summary>
     public ProblemsView Current
     {
         get
@@ -51,7 +53,8 @@ internal sealed class HealthMonitor(
             }
 
             var rule = HealthRules.All.First(each => each.Kind == ProblemKinds.NoQuorum);
-            var problem = new DescribedProblems().Of(rule, ClusterRules.NotApplying, stalled.LeaderlessSince ?? stalled.At);
+            var problem = new DescribedProblems()
+                .Of(rule, ClusterRules.NotApplying, stalled.LeaderlessSince ?? stalled.At);
             return view with
             {
                 Items = [problem, .. view.Items],

@@ -7,7 +7,8 @@ internal static partial class ProblemSentences
 {
     private static string? OfQuorum(string kind, QuorumEvidence quorum, Tense t) => (kind, quorum) switch
     {
-        (ProblemKinds.NoQuorum, { IsStalled: true }) => $"Committed entries {t.Are} not applied, so writes {t["time", "timed"]} out.",
+        (ProblemKinds.NoQuorum, { IsStalled: true }) =>
+            $"Committed entries {t.Are} not applied, so writes {t["time", "timed"]} out.",
         (ProblemKinds.NoQuorum, { LogBackend: { } address }) => $"Writes {t.Are} blocked by the log backend at {address}.",
         (ProblemKinds.NoQuorum, { Leader: { } leader }) =>
             $"Gateway {quorum.Gateway} {t["does", "did"]} not reach the leader, {leader}, so it {t.Rejects} writes.",

@@ -25,7 +25,9 @@ public static partial class Routes
 /// <param name="Leader">The id of the leader; null while no leader has a quorum.</param>
 /// <param name="Term">The highest term any node reports.</param>
 /// <param name="LeaderSince">When the current leader was elected.</param>
-/// <param name="HasQuorum">Whether this gateway reaches a leader that a majority of voters follows, and entries are applied.</param>
+/// <param name="HasQuorum">
+/// Whether this gateway reaches a leader that a majority of voters follows, and entries are applied.
+/// </param>
 /// <param name="Voters">Number of voting members.</param>
 /// <param name="HealthyVoters">The voters that could take over now, and the leader.</param>
 /// <param name="FaultTolerance">
@@ -69,7 +71,8 @@ public sealed record Topology(
     public bool IsStalled { get; init; }
 
     /// <summary>Whether <see cref="HasQuorum"/> is false although the nodes may have a leader.</summary>
-    internal bool IsCutOff => IsStalled || UnreachableLeader is not null || (Engine is null && Consortium is null && ReachesNoNode);
+    internal bool IsCutOff =>
+        IsStalled || UnreachableLeader is not null || (Engine is null && Consortium is null && ReachesNoNode);
 
     /// <summary>False if the voters that are known to be down already explain a lost quorum.</summary>
     private bool ReachesNoNode =>

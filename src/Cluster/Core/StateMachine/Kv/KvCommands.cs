@@ -104,7 +104,8 @@ public sealed record KvRead(string Key) : Command
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => new CommandResult.KvFound(state.Kv.Get(Key));
 
-    internal override void CountWork(WorkMeter meter) => meter.Returns(collection: null, Key, meter.State.Kv.LengthOf(Key));
+    internal override void CountWork(WorkMeter meter) =>
+        meter.Returns(collection: null, Key, meter.State.Kv.LengthOf(Key));
 
     internal override void Declare(Footprint footprint)
     {

@@ -35,7 +35,9 @@ internal sealed class ApplyStall
         Links = [.. last.Links.Select(link => new LinkView(link.From, link.To, LinkStates.Unmeasured, null))],
     };
 
-    /// <param name="committed">The leader's commit index; null without a leader, and while the mirror is loading.</param>
+    /// <param name="committed">
+    /// The leader's commit index; null without a leader, and while the mirror is loading.
+    /// </param>
     /// <param name="now">By a monotonic clock.</param>
     /// <returns>Whether the mirror has waited for one committed entry for <see cref="Limit"/>.</returns>
     public bool Observe(long applied, long? committed, TimeSpan now)

@@ -24,7 +24,8 @@ internal static class ClusterProblems
         CommandResult.WorkExceeded exceeded => new(
             ApiProblems.LimitReached,
             $"The request would compare, return or forward more than {exceeded.Limit >> 20} MiB of data, which is the "
-                + "limit on the work of one request. Nothing was changed. Split it, or compare revisions instead of values."),
+                + "limit on the work of one request. Nothing was changed. "
+                + "Split it, or compare revisions instead of values."),
         RevisionDiffers differs => DefinitionWrites.Mismatch(differs.Current),
         CommandResult.FormatTooNew tooNew => ApiProblems.Upgrading(tooNew),
         _ => null,

@@ -27,7 +27,8 @@ internal static class HealthEndpoints
         ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, HttpContext context)
     {
         var ready = await GetReady(cluster, topology, memory, context.RequestAborted);
-        return ready.Result is JsonHttpResult<HealthReport> { Value: { } report } && !cluster.HasLeader && !memory.IsExhausted()
+        return ready.Result is JsonHttpResult<HealthReport> { Value: { } report }
+            && !cluster.HasLeader && !memory.IsExhausted()
             && context.RequestServices.GetService<AccessDirectory>() is { KnowsAccounts: true }
                 ? TypedResults.Ok(report)
                 : ready;

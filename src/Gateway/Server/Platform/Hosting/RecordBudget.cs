@@ -89,7 +89,8 @@ internal static class RecordBudget
         }
 
         var limit = LimitOf(put.Name);
-        var others = cluster.Peek(state => state.GatewayRecords.Range(limit.Prefix).Where(each => each.Name != put.Name).Sum(SizeOf));
+        var others = cluster.Peek(state =>
+            state.GatewayRecords.Range(limit.Prefix).Where(each => each.Name != put.Name).Sum(SizeOf));
         if (limit.Noun is null || others + GatewayRecordTable.SizeOf(put.Name, put.Value.Length) <= limit.MaxBytes)
         {
             throw new RefusedRequestException(TableFull());
@@ -193,7 +194,8 @@ internal static class RecordBudget
         }
     }
 
-    private static RecordLimit LimitOf(string name) => All.First(each => name.StartsWith(each.Prefix, StringComparison.Ordinal));
+    private static RecordLimit LimitOf(string name) =>
+        All.First(each => name.StartsWith(each.Prefix, StringComparison.Ordinal));
 
     private static long SizeOf(GatewayRecord record) => GatewayRecordTable.SizeOf(record.Name, record.Value.Length);
 }

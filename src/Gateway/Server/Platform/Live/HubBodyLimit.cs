@@ -11,7 +11,9 @@ internal sealed class HubBodyLimit(IOptions<GatewayOptions> options) : IHubFilte
 
     public static long MaxMessageBytes(int maxPayloadBytes) => (long)maxPayloadBytes + EnvelopeBytes;
 
-    /// <summary>SignalR would close the connection too, but it passes on only the text of a <see cref="HubException"/>.</summary>
+    /// <summary>
+    /// SignalR would close the connection too, but it passes on only the text of a <see cref="HubException"/>.
+    /// </summary>
     /// <param name="received">The bytes of a message that is not complete yet.</param>
     public static void RequireRoom(long received, int maxPayloadBytes)
     {

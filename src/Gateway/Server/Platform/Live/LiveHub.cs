@@ -77,7 +77,8 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
         {
             for (var i = 0; i < topics.Length; i++)
             {
-                var topic = topics[i] ?? throw new HubException($"'topics[{i}]' must be the name of a topic, but is null.");
+                var topic = topics[i]
+                    ?? throw new HubException($"'topics[{i}]' must be the name of a topic, but is null.");
                 if (topic.StartsWith(Topics.KvWatch, StringComparison.Ordinal))
                 {
                     Names.RequireText("prefix", topic[Topics.KvWatch.Length..], Names.MaxBytes);

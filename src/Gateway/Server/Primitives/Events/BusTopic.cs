@@ -149,6 +149,7 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, ISelectiveTopic, IDispo
         var newest = state.Events.After(state.Events.FirstSequence - 1).Where(item => TopicPattern.Matches(_pattern, item.Topic)).TakeLast(ShownEvents);
         var shown = new PageBudget().Take(newest.Reverse(), item => item.Payload.Length);
         shown.Reverse();
-        return new TopicRead(state.Events.LastSequence, new BusPayload([.. shown.Select(EventViews.Of)]), IsDelta: false, missed);
+        return new TopicRead(
+            state.Events.LastSequence, new BusPayload([.. shown.Select(EventViews.Of)]), IsDelta: false, missed);
     }
 }

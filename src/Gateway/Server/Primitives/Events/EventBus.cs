@@ -5,7 +5,8 @@ namespace Quorate.Server.Primitives.Events;
 
 /// <summary>An event of local scope.</summary>
 /// <param name="Number">Counted by this gateway, from 1.</param>
-public sealed record LocalEvent(long Number, DateTimeOffset At, string Topic, string? From, ReadOnlyMemory<byte> Payload, string? Reason);
+public sealed record LocalEvent(
+    long Number, DateTimeOffset At, string Topic, string? From, ReadOnlyMemory<byte> Payload, string? Reason);
 
 /// <summary>
 /// What of the event bus belongs to one gateway: events of local scope, a few of them kept so that they can be handed on in steps, and
@@ -68,7 +69,9 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
         return targets;
     }
 
-    /// <summary>Local events after a number, as far as they are kept, oldest first; and the number to continue after.</summary>
+    /// <summary>
+    /// Local events after a number, as far as they are kept, oldest first; and the number to continue after.
+    /// </summary>
     public (IReadOnlyList<LocalEvent> Events, long Last) LocalAfter(long number, string pattern)
     {
         lock (_gate)

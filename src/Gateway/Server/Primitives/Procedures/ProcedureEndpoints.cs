@@ -47,7 +47,8 @@ internal static class ProcedureEndpoints
                 stored.Version, new PutProcedureRequest(stored.Source, ProcedureGrants.ViewOf(stored))));
         named.MapCommand(HttpMethods.Delete, "", DeleteProcedure, notFound, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current, version);
-        named.MapCommand(HttpMethods.Post, "/call", CallProcedure, [.. ofRuns, ProcedureProblems.Unconfirmed, ApiProblems.LimitReached])
+        named.MapCommand(
+            HttpMethods.Post, "/call", CallProcedure, [.. ofRuns, ProcedureProblems.Unconfirmed, ApiProblems.LimitReached])
             .WithMetadata(current);
         named.MapOperation(
             HttpMethods.Post,

@@ -16,7 +16,8 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
         context.Response.ContentType = Answer.Json;
         using var writer = ApiJson.WriterOn(context.Response.BodyWriter);
         writer.WriteStartObject();
-        await ResultStream.WriteAsync(context, writer, results.Count, i => Write(writer, operations[i].Feature, results[i], views));
+        await ResultStream.WriteAsync(
+            context, writer, results.Count, i => Write(writer, operations[i].Feature, results[i], views));
     }
 
     private void Write(Utf8JsonWriter writer, IOperations feature, CommandResult result, ResultViews views)

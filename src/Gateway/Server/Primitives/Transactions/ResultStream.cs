@@ -1,9 +1,13 @@
 namespace Quorate.Server.Primitives.Transactions;
 
-/// <summary>Writes the results of operations one by one, so that a slow reader holds little of the gateway's memory.</summary>
+/// <summary>
+/// Writes the results of operations one by one, so that a slow reader holds little of the gateway's memory.
+/// </summary>
 internal static class ResultStream
 {
-    /// <summary>A shorter response is not flushed: its head and body leave in one piece when the request ends.</summary>
+    /// <summary>
+    /// A shorter response is not flushed: its head and body leave in one piece when the request ends.
+    /// </summary>
     private const int FlushBytes = 256 << 10;
 
     /// <summary>Writes the member <c>results</c> of the open object, and ends that object.</summary>

@@ -18,7 +18,8 @@ internal sealed class TransactedResult(TransactionBody body, CommandResult.Trans
         writer.WriteStartObject();
         writer.WriteBoolean("succeeded"u8, done.Succeeded);
         writer.WriteNumber("revision"u8, done.Index);
-        await ResultStream.WriteAsync(context, writer, done.Results.Count, i => Write(writer, operations[i], done.Results[i]));
+        await ResultStream.WriteAsync(
+            context, writer, done.Results.Count, i => Write(writer, operations[i], done.Results[i]));
     }
 
     private void Write(Utf8JsonWriter writer, Operation operation, CommandResult result)

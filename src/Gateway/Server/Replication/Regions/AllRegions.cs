@@ -43,7 +43,9 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
         }).ExecuteAsync(context);
     }
 
-    /// <summary>A part can end early because of its size. The order of the items after its last one is then unknown.</summary>
+    /// <summary>
+    /// A part can end early because of its size. The order of the items after its last one is then unknown.
+    /// </summary>
     private static int EndOf(List<Item> found, Part[] parts, int offset, int limit)
     {
         var known = found.Count;
@@ -56,7 +58,8 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
         {
             throw new InvalidArgumentException(
                 PageQuery.OffsetField,
-                $"'{PageQuery.OffsetField}' skips more than {RegionPart.MaxBytes >> 20} MiB of a region. Continue with 'cursor'.");
+                $"'{PageQuery.OffsetField}' skips more than {RegionPart.MaxBytes >> 20} MiB of a region. "
+                    + "Continue with 'cursor'.");
         }
 
         var views = new PageBudget().Take(found.Take(known).Skip(offset).Take(limit).Select(item => item.View));

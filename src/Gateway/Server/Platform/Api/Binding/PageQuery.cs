@@ -55,7 +55,8 @@ internal sealed record PageQuery(int Limit, string? Cursor, bool IsPart) : IBind
 
     /// <summary>Cuts what was read, one item more than the limit if there are as many, into the page and where the next one begins.</summary>
     /// <param name="cursor">Where a page ends that ends with this item.</param>
-    public Page<TView> Cut<TItem, TView>(IReadOnlyList<TItem> items, Func<TItem, TView> view, Func<TItem, string> cursor)
+    public Page<TView> Cut<TItem, TView>(
+        IReadOnlyList<TItem> items, Func<TItem, TView> view, Func<TItem, string> cursor)
     {
         var budget = new PageBudget(IsPart ? RegionPart.MaxBytes : PageBudget.MaxBytes);
         var views = budget.Take(items.Take(Limit).Select(view));
@@ -70,7 +71,8 @@ internal sealed record PageQuery(int Limit, string? Cursor, bool IsPart) : IBind
         List<TItem> items, Func<TItem, TView> view, Func<TItem, string> cursor, bool isOfRegions, long? total = null, bool isDown = false)
     {
         var page = Cut(items, view, cursor) with { Total = total };
-        return new PageAnswer<TView>(page, IsPart && isOfRegions ? new RegionPart<TView>(page, [.. items.Take(page.Items.Count).Select(cursor)], isDown) : null);
+        return new PageAnswer<TView>(
+            page, IsPart && isOfRegions ? new RegionPart<TView>(page, [.. items.Take(page.Items.Count).Select(cursor)], isDown) : null);
     }
 
     private static int ReadLimit(string? text, int most)

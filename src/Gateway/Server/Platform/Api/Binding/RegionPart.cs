@@ -13,6 +13,8 @@ internal static class RegionPart
     /// <summary>Items of a part, which has every page up to the one that is asked for.</summary>
     public const int MaxLimit = 1_000_000;
 
-    /// <summary>A part includes the items that <c>offset</c> skips. With its cursors, it must fit a forwarded response.</summary>
+    /// <summary>
+    /// A part includes the items that <c>offset</c> skips. With its cursors, it must fit a forwarded response.
+    /// </summary>
     public const long MaxBytes = 3 * PageBudget.MaxBytes;
 }

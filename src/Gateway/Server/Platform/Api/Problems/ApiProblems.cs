@@ -28,7 +28,8 @@ internal static class ApiProblems
     public static readonly ProblemKind RevisionMismatch = new(ErrorCodes.RevisionMismatch, Status412PreconditionFailed,
         "The object does not have the expected revision", ("current", typeof(CurrentRevision)));
     public static readonly ProblemKind PayloadTooLarge = new(ErrorCodes.PayloadTooLarge, Status413PayloadTooLarge, "The body is too large");
-    public static readonly ProblemKind UriTooLong = new(ErrorCodes.UriTooLong, Status414UriTooLong, "The URL is too long");
+    public static readonly ProblemKind UriTooLong = new(
+        ErrorCodes.UriTooLong, Status414UriTooLong, "The URL is too long");
     public static readonly ProblemKind HeadersTooLarge = new(
         ErrorCodes.HeadersTooLarge, Status431RequestHeaderFieldsTooLarge, "The headers are too large");
     public static readonly ProblemKind PositionExpired = new(
