@@ -90,6 +90,39 @@ public sealed class KvHistoryProperties
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public void History_InReusedPages_HasTheWrittenValues_AndLeavesFrozenStatesUnchanged()
+    {
+        const int Keys = 10_000;
+        const int Writes = 250_000;
+        var replica = new Replica();
+        var frozen = new List<(FrozenState State, string Hash)>();
+        for (var write = 0; write < Writes; write++)
+        {
+            replica.Apply(new KvPut($"key{write % Keys}", null, null, ValueOf(write)));
+            if (write is 80_000 or 90_010)
+            {
+                var state = replica.State.Freeze();
+                frozen.Add((state, state.Hash()));
+            }
+        }
+
+        Assert.All(frozen, each => Assert.Equal(each.Hash, each.State.Hash()));
+        Assert.InRange(replica.State.Kv.HistoryCount, Keys, Writes / 3);
+        for (var key = 0; key < Keys; key++)
+        {
+            foreach (var revision in replica.State.Kv.History($"key{key}"))
+            {
+                var write = ((int)(revision.Version - 1) * Keys) + key;
+                Assert.True(revision.Value.Span.SequenceEqual(ValueOf(write)), $"write {write}");
+            }
+        }
+
+        // Some values are too long for a page, and become attachments.
+        static byte[] ValueOf(int write) => [.. BitConverter.GetBytes(write), .. new byte[200 + (write % 331)]];
+    }
+
+    [Fact]
     public void History_FrozenBefore_StaysAsItWas() =>
         Properties.Hold(Scripts.Histories, script =>
         {

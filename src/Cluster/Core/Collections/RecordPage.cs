@@ -129,6 +129,22 @@ internal sealed class RecordPage(int epoch)
     /// <summary>Releases the unused part of the buffer.</summary>
     public void Trim() => _bytes = Length == _bytes.Length ? _bytes : CopyBytes(Length, Length);
 
+    /// <summary>Trims a buffer that has more room than its own growth would have left.</summary>
+    public void TrimIfSparse()
+    {
+        if (_bytes.Length > Length + (Length / 3))
+        {
+            Trim();
+        }
+    }
+
+    /// <summary>Removes all records, and keeps the buffer.</summary>
+    public void Clear()
+    {
+        Count = 0;
+        _attachments = null;
+    }
+
     private RecordPage Copy(int count, int epoch, int capacity)
     {
         var copy = new RecordPage(epoch) { Count = count, _tags = _tags, _offsets = _offsets, _bytes = CopyBytes(_offsets[count], capacity) };

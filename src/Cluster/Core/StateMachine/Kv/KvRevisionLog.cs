@@ -13,8 +13,14 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
 {
     private const int PerPage = RecordPage.Capacity;
 
+    /// <summary>One entry of the log can evict several pages, which the following writes then fill.</summary>
+    private const int MaxSparePages = 32;
+
     private readonly CowTree<long, RecordPage> _pages = new(Comparer<long>.Default);
     private readonly ByteWriter _writer = new();
+
+    // Evicted pages, emptied for reuse. A page lives long enough to reach generation 2, where garbage stays longest.
+    private readonly Stack<RecordPage> _spares = new();
 
     // The page for the next revision. It is in the tree unless it is empty, and it is never full.
     private RecordPage _tail = new(epoch: 0);
@@ -68,7 +74,7 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
         _tail.Insert(_tail.Count, tag: 0, _writer.WrittenSpan, past.Record.Attachment);
         if (_tail.IsFull)
         {
-            _pages.Set(_next / PerPage, _tail.TakeFirst(PerPage));
+            CloseTail();
         }
 
         history.Add(_next++);
@@ -130,6 +136,7 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
             }
 
             _pages.Remove(pageNumber);
+            Recycle(page);
         }
 
         return evicted ?? throw new InvalidOperationException("the history is empty");
@@ -156,6 +163,31 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
     private static KeyNotFoundException Missing(long number) => new($"revision {number} is not in the history");
 
     private RecordPage PageOf(long number) => _pages.TryGet(number / PerPage, out var page) ? page : throw Missing(number);
+
+    /// <summary>Leaves the revisions of the full tail in the tree, and makes the tail an empty page.</summary>
+    private void CloseTail()
+    {
+        if (_spares.Count == 0)
+        {
+            _pages.Set(_next / PerPage, _tail.TakeFirst(PerPage));
+            return;
+        }
+
+        _tail.TrimIfSparse();
+        _tail = _spares.Pop();
+    }
+
+    private void Recycle(RecordPage evicted)
+    {
+        // A frozen view can still read a page of an earlier epoch.
+        if (evicted.Epoch != _epoch || _spares.Count == MaxSparePages)
+        {
+            return;
+        }
+
+        evicted.Clear();
+        _spares.Push(evicted);
+    }
 
     private void Subtract(int valueLength)
     {
