@@ -67,7 +67,7 @@ services:
     command:
       - |
         [ -z "$$(find prepared -mtime -30 2>/dev/null)" ] || exit 0
-        sh /prepare.sh /secrets /app/quorate-node.dll postgres:5432
+        sh /prepare.sh /secrets /app/quorate-node postgres:5432
         chown -R 1654 /secrets
         chmod -R a+rX /secrets/postgres
         touch prepared

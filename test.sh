@@ -27,6 +27,7 @@ or through sudo with CI=true, and it starts no system service.
               A theory that has a case for each backend also runs its cases for Redis and PostgreSQL.
   --extended  The release check. Build as --analyze does, and run the tests marked [Trait("Category", "Extended")]:
               packaging, images, the oldest SDK, Kubernetes, upgrades, Wine, load and the longest scenarios.
+              Its nodes are native code, so it also repeats the tests marked [Trait("Program", "Node")].
   --analyze   Build everything with the analyzers and with warnings as errors, and run ./lint.sh. Runs no test.
   --no-build  Use the build of the last run that built every test project.
   AREA        Run one project (Gateway, Core, e2e), or the tests of all projects whose folder, class or
@@ -62,6 +63,8 @@ reach=artifacts/reach
 # The tests that remain for --slow. The second filter complements the one in tests/DotnetTest.targets.
 after_fast_tests='Category=Slow&Category!=Smoke'
 after_dotnet_test='(Category=Slow|Category=Server)'
+# The tests that start a node run again in the release check, where the node is native code.
+release_check='(Category=Extended|Program=Node)'
 quick='' slow='' extended='' analyze='' no_build='' has_all_servers='' area='' filter='' projects=() runs=()
 dotnet_test='' portable=''
 # Other builds than that of the analyzers skip the flow analysis for nullable warnings. The compiled code is the same.
@@ -162,7 +165,7 @@ has_current_records() {
 select_categories() {
   filter='Category!=Reach'
   if [ -n "$extended" ]; then
-    filter='Category=Extended'
+    filter=$release_check
   elif [ -n "$quick" ]; then
     filter+='&Category!=Extended&Category!=Slow'
     [ -z "$portable" ] || filter+='&Category!=Server'
@@ -183,7 +186,7 @@ select_projects() {
   [ -n "$quick" ] || all=(e2e/*.csproj)
   for project in tests/*.Tests/*.csproj; do
     case $filter in
-      Category=Extended) mentions "$project" '"Category", "Extended"' || continue ;;
+      "$release_check") mentions "$project" '"Category", "Extended"' || continue ;;
       *'&Category=Slow'*) mentions "$project" '"Category", "Slow"' || continue ;;
       *"$after_dotnet_test") mentions "$project" '"Category", "Slow"' || grep -q Quorate.Testing "$project" || continue ;;
     esac
@@ -272,7 +275,12 @@ build_projects() {
 # The CLI takes the assemblies that the gateway's publish has precompiled, which also speeds up `quorate dev`.
 publish_programs() {
   local programs=$QUORATE_TEST_PROGRAMS options=(-v quiet "${build_options[@]}")
-  [ -n "$extended" ] || options+=(-p:PublishCompressionFormats=gzip)
+  # Only the release check spends the time to compile the node to native code.
+  if [ -n "$extended" ]; then
+    options+=(-p:NativeNode=true)
+  else
+    options+=(-p:NativeNode=false -p:PublishCompressionFormats=gzip)
+  fi
   progress "publishing the gateway and the CLI"
   rm -rf "$programs" &&
     dotnet publish src/Gateway -o "$programs" "${options[@]}" &&
@@ -391,7 +399,7 @@ prepare() {
   [ -n "$no_build" ] || await_build
 
   # The few processes of the fast tests start from the build output in less time than a publish takes.
-  [[ ${projects[0]} = e2e/* && -n $area$slow$extended ]] || return 0
+  [[ -n $extended || (${projects[0]} = e2e/* && -n $area$slow) ]] || return 0
   export QUORATE_TEST_PROGRAMS=$PWD/artifacts/programs
   [[ -n $no_build && $QUORATE_TEST_PROGRAMS/published -nt $built ]] || phase publish publish_programs || give_up "The publish failed."
 }

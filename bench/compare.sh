@@ -10,6 +10,7 @@ missing=()
 command -v etcd >/dev/null 2>&1 || missing+=(etcd-server)
 command -v etcdctl >/dev/null 2>&1 || missing+=(etcd-client)
 command -v redis-server >/dev/null 2>&1 || missing+=(redis-server)
+command -v gcc >/dev/null 2>&1 || missing+=(gcc libc6-dev)
 command -v rsync >/dev/null 2>&1 || missing+=(rsync)
 case " $* " in *" --all "* | *kafka*) command -v ss >/dev/null 2>&1 || missing+=(iproute2) ;; esac
 case " $* " in *" --all "* | *queues*) [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || missing+=(rabbitmq-server) ;; esac
@@ -37,7 +38,7 @@ fi
 printf 'Building\n' >&2
 dotnet build "$repository/bench/Quorate.Bench.csproj" -c Release --nologo -v quiet >&2
 rm -rf "$repository/artifacts/programs"
-dotnet publish "$repository/src/Gateway" -o "$repository/artifacts/programs" --nologo -v quiet >&2
+dotnet publish "$repository/src/Gateway" -o "$repository/artifacts/programs" -p:NativeNode=true --nologo -v quiet >&2
 dotnet publish "$repository/src/Cli" -o "$repository/artifacts/programs/cli" --nologo -v quiet >&2
 # The load that the build leaves behind is not to be taken for somebody else's.
 for _ in $(seq 36); do

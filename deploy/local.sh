@@ -88,15 +88,18 @@ done
 [ -n "${QUORATE_BIN:-}" ] || dotnet build "$deploy/../src/Gateway" -c Release -v quiet
 bin=$(cd "${QUORATE_BIN:-$deploy/../src/Gateway/bin/Release/net10.0}" && pwd)
 
+# The launcher of a node that is not native code does not search PATH for .NET.
+export DOTNET_ROOT=${DOTNET_ROOT:-$(dotnet --list-runtimes | sed -n '1s|.*\[\(.*\)/shared/.*|\1|p')}
+
 mkdir -p "${1:-data/local}" && cd "${1:-data/local}"
 umask 077
 started=()
 trap stop EXIT
 trap 'exit 0' INT TERM
 
-sh "$deploy/compose/prepare.sh" secrets "$bin/quorate-node.dll" 127.0.0.1:$postgres >prepare.log
+sh "$deploy/compose/prepare.sh" secrets "$bin/quorate-node" 127.0.0.1:$postgres >prepare.log
 for i in 1 2 3; do
-  start n$i dotnet "$bin/quorate-node.dll" --id n$i --peers $peers --listen 127.0.0.1:$((nodes + i)) --probes 127.0.0.1:$((probes + i)) \
+  start n$i "$bin/quorate-node" --id n$i --peers $peers --listen 127.0.0.1:$((nodes + i)) --probes 127.0.0.1:$((probes + i)) \
     --data n$i --tls secrets/n$i --secret-file secrets/n$i/secret
 done
 start redis redis-server --bind 127.0.0.1 --port $redis --save ''

@@ -393,7 +393,8 @@ public sealed class UpgradeTests : IAsyncLifetime
             await running.DisposeAsync();
         }
 
-        _nodes[id] = new("dotnet", _ports[id], [.. program, "--id", id, "--listen", $"127.0.0.1:{_ports[id]}", "--peers", Members, "--data", Path.Combine(_data.Path, id)]);
+        string[] command = [.. TestPrograms.CommandOf(program[0]), .. program[1..]];
+        _nodes[id] = new(command[0], _ports[id], [.. command[1..], "--id", id, "--listen", $"127.0.0.1:{_ports[id]}", "--peers", Members, "--data", Path.Combine(_data.Path, id)]);
         await _nodes[id].StartAgainAsync();
     }
 }

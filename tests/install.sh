@@ -50,6 +50,11 @@ find_missing() {
   need ruby-sidekiq sidekiq
   need systemd systemd-analyze
   if [ -n "$for_release" ] && [ "$(uname -m)" = x86_64 ]; then need wine64 /usr/lib/wine/wine64; fi
+  if [ -n "$for_release" ]; then
+    # The node's image for the other architecture needs a cross-linker.
+    need crossbuild-essential-amd64 x86_64-linux-gnu-gcc
+    need crossbuild-essential-arm64 aarch64-linux-gnu-gcc
+  fi
 }
 
 # Tests start their own servers. Debian would start each package's service, unless policy-rc.d forbids it, and would enable it for the next boot.

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 namespace Quorate.Bench.Peers;
 
 /// <summary>What processes have consumed since they started.</summary>
+/// <param name="AllocatedBytes">Not a number if one of the processes is native code.</param>
 /// <param name="CompilingSeconds">Time spent in the JIT compiler.</param>
 internal readonly record struct Usage(double CpuSeconds, double AllocatedBytes, double CompilingSeconds)
 {
@@ -34,6 +35,13 @@ internal readonly record struct Usage(double CpuSeconds, double AllocatedBytes, 
         var (allocated, compiling, report) = (0.0, 0.0, new byte[StartupHook.ReportBytes]);
         foreach (var process in processes)
         {
+            if (!RunsOnTheRuntime(process))
+            {
+                // Native code compiles nothing. It runs no startup hook, so its allocations are unknown.
+                allocated = double.NaN;
+                continue;
+            }
+
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             await socket.ConnectAsync(StartupHook.AddressOf(process.Id), cancel);
             await using var stream = new NetworkStream(socket);
@@ -44,4 +52,7 @@ internal readonly record struct Usage(double CpuSeconds, double AllocatedBytes, 
 
         return new Usage(CpuSecondsOf(processes), allocated, compiling);
     }
+
+    private static bool RunsOnTheRuntime(PeerProcess process) =>
+        File.ReadLines($"/proc/{process.Id}/maps").Any(line => line.EndsWith("/libcoreclr.so", StringComparison.Ordinal));
 }

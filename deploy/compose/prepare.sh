@@ -1,9 +1,9 @@
 #!/bin/sh
 # Makes what the services keep secret, a directory for each. Authority and passwords are made once; certificates are renewed with every run.
-#   prepare.sh DIRECTORY QUORATE_NODE_DLL POSTGRES_HOST:PORT
+#   prepare.sh DIRECTORY QUORATE_NODE POSTGRES_HOST:PORT
 set -eu
 umask 077
-dotnet "$2" certs --out "$1" --nodes n1,n2,n3 --gateways gateway,localhost
+"$2" certs --out "$1" --nodes n1,n2,n3 --gateways gateway,localhost
 cd "$1"
 mkdir -p postgres
 for file in secret postgres/password; do

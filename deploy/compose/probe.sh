@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Exits with 0 if a node or gateway is ready. The runtime image has no curl, so this uses a socket of bash.
+# Exits with 0 if a gateway is ready. The runtime image has no curl, so this uses a socket of bash.
 #   probe.sh HOST:PORT
 set -eu
 exec 3<>"/dev/tcp/${1%:*}/${1##*:}"

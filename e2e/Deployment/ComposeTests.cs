@@ -13,7 +13,7 @@ public sealed class ComposeTests
         var checks = ComposeFile.Read().Values.Select(service => service.HealthCheck).OfType<string[]>().ToList();
 
         Assert.Equal(5, checks.Count);
-        Assert.All(checks, check => Assert.Equal(["bash", "/probe.sh"], check[..2]));
+        Assert.All(checks, check => Assert.Contains(check[0], (string[])["bash", "/app/quorate-node"]));
     }
 
     [Fact]

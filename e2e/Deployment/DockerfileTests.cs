@@ -34,6 +34,9 @@ public sealed class DockerfileTests
             Collect(Directory.GetFiles(Paths.Repository + publish.Groups[1].Value, "*.csproj").Single(), inputs);
         }
 
+        // A target of those projects publishes this one.
+        Collect(Paths.Repository + "deploy/native-node/Quorate.Node.Native.csproj", inputs);
+
         Assert.Superset(new HashSet<string> { "docs/operations/runbook.md", "deploy/Platform.targets" }, inputs);
         Assert.All(inputs.Concat(ImplicitInputs), input => Assert.True(IsCopied(input), $"The Dockerfile does not copy {input}."));
     }

@@ -12,7 +12,8 @@ public sealed class HAProxyTests
     {
         using var directory = new TempDirectory();
         var (secrets, port, proxyPort) = (Path.Combine(directory.Path, "secrets"), FreePort.Next(), FreePort.Next());
-        await LocalServer.RunAsync("sh", Path.Combine(Paths.Repository, "deploy/compose/prepare.sh"), secrets, Paths.NodeAssembly, "unused:1");
+        var node = Path.ChangeExtension(Paths.NodeAssembly, null);
+        await LocalServer.RunAsync("sh", Path.Combine(Paths.Repository, "deploy/compose/prepare.sh"), secrets, node, "unused:1");
         await using var gateway = GatewayProcess.Start(
             directory.Path, $"--urls=https://127.0.0.1:{port}", $"--members=n1=127.0.0.1:{FreePort.Next()}", $"--Gateway:Tls={secrets}/gateway",
             "--Gateway:BehindProxy=true", "--Archive:Enabled=false");

@@ -12,26 +12,26 @@ namespace Quorate.EndToEnd.Deployment;
 
 /// <summary>The SDK makes the image as ever, but on an empty base, so that nothing is downloaded.</summary>
 [Trait("Category", "Extended")]
+[Collection(NativeNodeTests.Publishers)]
 public sealed class ImageTests
 {
-    [ServerTheory("bash")]
-    [InlineData("node", "arm64", "800000", "dotnet")]
-    [InlineData("gateway", "amd64", "2000000", "bash")]
-    public async Task Image_runsAsAUser_whoOwnsData_andChecksItsHealth(
-        string name, string architecture, string gen0Size, string probe)
+    [ServerTheory("bash", "x86_64-linux-gnu-gcc", "aarch64-linux-gnu-gcc")]
+    [InlineData("node", "amd64", "800000")]
+    [InlineData("node", "arm64", "800000")]
+    [InlineData("gateway", "amd64", "2000000")]
+    public async Task Image_runsAsAUser_whoOwnsData_andChecksItsHealth(string name, string architecture, string gen0Size)
     {
         using var folder = new TempDirectory();
         var address = $"localhost:{FreePort.Next()}";
         await using var registry = await ServeEmptyImageAsync(address, architecture);
 
-        // The variable replaces the default base image. Only the argument tells the script of another one.
+        // The variable replaces the default base image.
         var baseImage = $"ContainerBaseImage={address}/empty:1";
-        string[] options = probe == "bash" ? [] : [$"-p:{baseImage}"];
         await LocalServer.RunAsync(
             "env",
             [
                 $"DOTNET_CONTAINER_INSECURE_REGISTRIES={address}", baseImage, Paths.Repository + "deploy/image.sh", name, architecture,
-                In("image.tar"), "-nodeReuse:false", .. options,
+                In("image.tar"), "-nodeReuse:false",
             ]);
         TarFile.ExtractToDirectory(In("image.tar"), folder.Path, overwriteFiles: false);
         var manifest = JsonNode.Parse(File.ReadAllText(In("manifest.json")))![0]!;
@@ -47,26 +47,47 @@ public sealed class ImageTests
         Assert.Contains("\nSystem.CommandLine ", notices);
         Assert.Equal(name == "gateway", notices.Contains("\nMudBlazor ") && notices.Contains("Monaco Editor"));
         Assert.False(Directory.Exists(In("app/runtimes")), "The image has libraries for other platforms.");
-        Assert.All(["app/quorate-node.dll", "app/Quorate.Core.dll"], file => Assert.Equal(architecture, PrecompiledFor(In(file))));
+        var entrypoint = InImage(config["Entrypoint"]!.AsArray().GetValues<string>());
+        if (name == "node")
+        {
+            Assert.Equal([In("app/quorate-node")], entrypoint);
+            Assert.Equal(architecture, CompiledFor(entrypoint[0]));
+            Assert.Empty(Directory.GetFiles(In("app"), "*.dll"));
+            Assert.Contains("\nMicrosoft.NETCore.App.Runtime", notices);
+        }
+        else
+        {
+            Assert.Equal(architecture, PrecompiledFor(In("app/Quorate.Core.dll")));
+        }
 
-        var check = config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().ToArray();
-        var target = Regex.Replace(check[^1], @"127\.0\.0\.1:\d+", address);
-        Assert.Equal(probe, check[1]);
-        Assert.True(File.Exists(folder.Path + check[2]), $"The image lacks {check[2]}.");
         if (architecture.Replace("amd", "x") != Paths.Architecture)
         {
             return;
         }
 
-        Assert.Contains("--data", await LocalServer.RunAsync($"{config["Entrypoint"]![0]}", folder.Path + config["Entrypoint"]![1], "--help"));
+        Assert.Contains("--data", await LocalServer.RunAsync(entrypoint[0], [.. entrypoint[1..], "--help"]));
 
         // The check in bash also prints the response's headers.
-        var printed = await LocalServer.RunAsync(probe, [folder.Path + check[2], .. check[3..^1], target]);
+        var check = InImage(config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().Skip(1));
+        var target = Regex.Replace(check[^1], @"127\.0\.0\.1:\d+", address);
+        var printed = await LocalServer.RunAsync(check[0], [.. check[1..^1], target]);
         Assert.Equal("well", printed.Split("\r\n\r\n")[^1].Trim());
-        var probed = await LocalServer.RunAsync("dotnet", In("app/quorate-node.dll"), "probe", $"http://{address}{Routes.Ready}");
-        Assert.Equal("well", probed.Trim());
 
         string In(string file) => Path.Combine(folder.Path, file);
+
+        string[] InImage(IEnumerable<string> command) => [.. command.Select(word => word.Replace("/app/", In("app/")))];
+    }
+
+    /// <summary>Reads the machine type from the header of an ELF file.</summary>
+    private static string CompiledFor(string program)
+    {
+        const int MachineOffset = 18;
+        return BitConverter.ToUInt16(File.ReadAllBytes(program), MachineOffset) switch
+        {
+            62 => "amd64",
+            183 => "arm64",
+            var other => $"machine {other}",
+        };
     }
 
     /// <summary>ReadyToRun code combines the machine type with a constant for the operating system.</summary>

@@ -52,7 +52,7 @@ internal sealed class PodSandbox(string name, V1PodSpec spec, string root, IPodE
         [
             .. directory,
             .. variables.Select(variable => $"{variable.Key}={variable.Value}"),
-            .. container.Command ?? ["dotnet", environment.ProgramOf(container.Image) ?? ProgramOf(container.Image)],
+            .. container.Command ?? TestPrograms.CommandOf(environment.ProgramOf(container.Image) ?? ProgramOf(container.Image)),
             .. (container.Args ?? []).Select(argument => Local(Expand(argument))),
         ];
 

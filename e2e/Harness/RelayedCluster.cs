@@ -73,12 +73,13 @@ internal sealed class RelayedCluster : IAsyncDisposable
             await earlier.DisposeAsync();
         }
 
-        string[] arguments =
+        string[] command =
         [
-            assembly ?? Paths.NodeAssembly, "--id", id, "--listen", $"127.0.0.1:{_ports[id]}", "--peers", PeersOf(id),
+            .. TestPrograms.CommandOf(assembly ?? Paths.NodeAssembly),
+            "--id", id, "--listen", $"127.0.0.1:{_ports[id]}", "--peers", PeersOf(id),
             "--data", Path.Combine(_data.Path, id), "--heartbeat-ms", "100", "--election-ms", "1000-1500",
         ];
-        _nodes[id] = new LocalServer("dotnet", _ports[id], arguments);
+        _nodes[id] = new LocalServer(command[0], _ports[id], command[1..]);
         await _nodes[id].StartAgainAsync();
     }
 

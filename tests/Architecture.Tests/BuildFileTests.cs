@@ -16,7 +16,8 @@ public sealed class BuildFileTests
     public void BuildFiles_NameNoPrivateTargetPropertyOrItemOfTheSdk() =>
         Assert.All(Files, file => Assert.DoesNotMatch("""([$@%]\(|<|Targets="([^"]*;)?)_[A-Z]""", Repository.Read(file)));
 
+    /// <summary>The native compiler is the exception: its warnings mean that the program can fail at run time.</summary>
     [Fact]
     public void BuildFiles_DoNotTurnWarningsIntoErrors() =>
-        Assert.All(Files, file => Assert.DoesNotContain("WarningsAsErrors", Repository.Read(file), StringComparison.Ordinal));
+        Assert.All(Files, file => Assert.DoesNotMatch("(?<!IlcTreat)WarningsAsErrors", Repository.Read(file)));
 }

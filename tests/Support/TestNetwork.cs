@@ -117,7 +117,8 @@ internal sealed class TestNetwork : IAsyncDisposable
     /// <summary>Runs a .NET program on a host until the network is disposed.</summary>
     public void Start(int host, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Ip, [.. Enter(host), "dotnet", .. arguments])
+        string[] command = [.. TestPrograms.CommandOf(arguments[0]), .. arguments[1..]];
+        var start = new ProcessStartInfo(Ip, [.. Enter(host), .. command])
         {
             RedirectStandardOutput = true,
             Environment = { ["no_proxy"] = Addresses },

@@ -13,6 +13,17 @@ internal static class TestPrograms
 
     public static string Cli => Find("cli/quorate.dll");
 
+    /// <summary>The command that starts an assembly. In the release check, the published node is the native file.</summary>
+    public static string[] CommandOf(string assembly)
+    {
+        if (Published is not null && assembly == Node)
+        {
+            return [Path.Combine(Published, "quorate-node")];
+        }
+
+        return ["dotnet", assembly];
+    }
+
     /// <summary>Without a published program, tests run the copy beside their own assembly.</summary>
     private static string Find(string path) =>
         Published is null ? Path.Combine(AppContext.BaseDirectory, Path.GetFileName(path)) : Path.Combine(Published, path);

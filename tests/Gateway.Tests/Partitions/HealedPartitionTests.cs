@@ -13,6 +13,7 @@ namespace Quorate.Gateway.Tests.Partitions;
 /// <summary>Processes with the default timing recover from a partition that silently drops their packets.</summary>
 [Collection(Alone.Name)]
 [Trait("Category", "Slow")]
+[Trait("Program", "Node")]
 public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
 {
     private const int ApiPort = 5080;

@@ -10,6 +10,7 @@ namespace Quorate.Gateway.Tests.Processes;
 /// </summary>
 [Collection(Alone.Name)]
 [Trait("Category", "Slow")]
+[Trait("Program", "Node")]
 public sealed class SuspendedMachineTests : IAsyncLifetime
 {
     private const string Lock = "lock";
@@ -101,8 +102,11 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
         {
             var (id, address) = (member.Split('=')[0], member.Split('=')[1]);
             _nodes.Add(Process.Start(new ProcessStartInfo(
-                "dotnet",
-                [TestPrograms.Node, "--id", id, "--listen", address, "--peers", members, "--data", Path.Combine(_directory, id)]))!);
+                "env",
+                [
+                    .. TestPrograms.CommandOf(TestPrograms.Node),
+                    "--id", id, "--listen", address, "--peers", members, "--data", Path.Combine(_directory, id),
+                ]))!);
         }
 
         _gateway = await GatewayServer.StartAsync(_directory, "--members", members);

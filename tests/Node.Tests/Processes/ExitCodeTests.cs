@@ -12,6 +12,7 @@ using Quorate.Node.Storage;
 
 namespace Quorate.Node.Tests.Processes;
 
+[Trait("Program", "Node")]
 public sealed class ExitCodeTests : IDisposable
 {
     private readonly TempDirectory _data = new();

@@ -7,6 +7,7 @@ using Quorate.Node.Transport;
 namespace Quorate.Node.Tests.Processes;
 
 [Trait("Category", "Slow")]
+[Trait("Program", "Node")]
 public sealed class FailoverTests
 {
     [Fact]

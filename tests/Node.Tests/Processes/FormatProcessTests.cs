@@ -4,6 +4,7 @@ using Quorate.Node.Access;
 namespace Quorate.Node.Tests.Processes;
 
 [Trait("Category", "Slow")]
+[Trait("Program", "Node")]
 public sealed class FormatProcessTests
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace Quorate.Node.Tests.Processes;
 
 /// <summary>What an operator reads.</summary>
 [Trait("Category", "Slow")]
+[Trait("Program", "Node")]
 public sealed class NodeLogTests
 {
     private static readonly string[] Faults = [" warn: ", " fail: ", " crit: "];

@@ -30,14 +30,13 @@ internal sealed class NodeProcess : IDisposable
 
     public static NodeProcess Start(IReadOnlyDictionary<string, string?> environment, params IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("dotnet")
+        var command = TestPrograms.CommandOf(TestPrograms.Node);
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        start.ArgumentList.Add("exec");
-        start.ArgumentList.Add(TestPrograms.Node);
         foreach (var argument in arguments)
         {
             start.ArgumentList.Add(argument);

@@ -4,6 +4,7 @@ using Quorate.Node.Tests.Access;
 namespace Quorate.Node.Tests.Processes;
 
 /// <summary>The commands of <c>quorate-node</c> that act on running nodes.</summary>
+[Trait("Program", "Node")]
 public sealed class OperatorCommandTests
 {
     [Fact]

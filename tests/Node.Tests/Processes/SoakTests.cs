@@ -7,6 +7,7 @@ namespace Quorate.Node.Tests.Processes;
 /// <summary>The soak of real processes, short. Longer: <c>./soak.sh</c>.</summary>
 [Collection(Alone.Name)]
 [Trait("Category", "Slow")]
+[Trait("Program", "Node")]
 public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int Rounds = 10;

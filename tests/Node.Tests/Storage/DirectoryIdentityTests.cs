@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorate.Core.Raft;
 using Quorate.Node.Storage;
 
 namespace Quorate.Node.Tests.Storage;
@@ -6,6 +9,49 @@ namespace Quorate.Node.Tests.Storage;
 public sealed class DirectoryIdentityTests : IDisposable
 {
     private readonly TempDirectory _parent = new();
+
+    /// <summary>Stored files were written by the serializer's reflection mode, with these options.</summary>
+    [Fact]
+    public void Save_WritesTheStoredForm_AndReadAcceptsIt()
+    {
+        var options = new JsonSerializerOptions
+        {
+            WriteIndented = true,
+            DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+        };
+        var full = new DirectoryIdentity("n1", "0a")
+        {
+            Cluster = "0b",
+            Founders = [new Founder("n1", "0a"), new Founder("n2", "")],
+            IsMember = true,
+            IsFounder = true,
+            IsRefounding = true,
+            Outdated = "it's \"replaced\" by <n\u00e9>",
+            Starts = 2,
+            Marks = [uint.MaxValue, 0],
+            Peers = new Dictionary<string, string> { ["n2"] = "[::1]:7000" },
+        };
+
+        foreach (var identity in (DirectoryIdentity[])[new("", ""), full])
+        {
+            var stored = JsonSerializer.Serialize(identity, options);
+            identity.Save(_parent.Path);
+
+            Assert.Equal(stored, File.ReadAllText(_parent.Sub(DirectoryIdentity.FileName)).TrimEnd());
+            Assert.Equal(stored, JsonSerializer.Serialize(DirectoryIdentity.Read(_parent.Path), options));
+        }
+    }
+
+    [Fact]
+    public void Read_OfAFileWithoutLists_ReturnsEmptyOnes()
+    {
+        File.WriteAllText(_parent.Sub(DirectoryIdentity.FileName), """{"Name":"n1","Incarnation":""}""");
+
+        var identity = DirectoryIdentity.Read(_parent.Path)!;
+
+        Assert.Empty(identity.Marks);
+        Assert.Empty(identity.Peers);
+    }
 
     [MountFact]
     [Trait("Category", "Extended")]

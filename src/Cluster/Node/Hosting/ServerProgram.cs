@@ -14,6 +14,7 @@ public static class ServerProgram
     {
         OwnsProcess = true;
         PrivateFiles.Begin();
+        OpenFileLimit.Raise();
         if (OperatingSystem.IsWindows())
         {
             Utf8Console.Begin(Console.OpenStandardOutput());

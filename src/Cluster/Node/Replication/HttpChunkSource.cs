@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Quorate.Contracts;
@@ -8,6 +9,8 @@ namespace Quorate.Node.Replication;
 
 /// <summary>Chunks from a gateway's REST API.</summary>
 /// <param name="gateway">Asked for with each request: an address may become known late, or change.</param>
+[RequiresUnreferencedCode("Serializes JSON by reflection. Only the gateway uses it.")]
+[RequiresDynamicCode("Serializes JSON by reflection. Only the gateway uses it.")]
 public sealed class HttpChunkSource(HttpClient http, Func<Uri> gateway) : IChunkSource
 {
     /// <summary>A gateway that answers nothing for so long is taken for gone.</summary>

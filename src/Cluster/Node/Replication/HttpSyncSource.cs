@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Quorate.Contracts;
@@ -11,6 +12,8 @@ namespace Quorate.Node.Replication;
 /// <param name="gateway">Asked for with each request: an address may become known late, or change.</param>
 /// <param name="follower">The id under which the gateway knows this follower.</param>
 /// <param name="missingChunks">How many chunks of blobs the follower is still to fetch; null: it fetches none.</param>
+[RequiresUnreferencedCode("Serializes JSON by reflection. Only the gateway uses it.")]
+[RequiresDynamicCode("Serializes JSON by reflection. Only the gateway uses it.")]
 public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string follower, Func<long>? missingChunks = null) : ISyncSource
 {
     /// <summary>How long the gateway waits for a change before it answers with none.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Quorate.Core.StateMachine.Nodes;
 
 namespace Quorate.Node.Storage;
@@ -21,7 +22,7 @@ public sealed record DirectoryIdentity(string Name, string Incarnation)
 
     public const string FileName = "identity";
 
-    private static readonly JsonSerializerOptions Json = new() { WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
+    private static JsonTypeInfo<DirectoryIdentity> Json => DirectoryIdentityJson.Default.DirectoryIdentity;
 
     /// <summary>The cluster; null when the directory is older than such ids and the log has not told yet, or belongs to none.</summary>
     public string? Cluster { get; init; }
@@ -45,10 +46,12 @@ public sealed record DirectoryIdentity(string Name, string Incarnation)
     public long Starts { get; init; }
 
     /// <summary>A mark for each of the last starts, the newest first.</summary>
-    public IReadOnlyList<uint> Marks { get; init; } = [];
+    /// <remarks>The generated deserializer assigns null to a member that the file lacks.</remarks>
+    public IReadOnlyList<uint> Marks { get; init => field = value ?? field; } = [];
 
     /// <summary>Where the members were when this node last knew, as <c>host:port</c> by name.</summary>
-    public IReadOnlyDictionary<string, string> Peers { get; init; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, string> Peers { get; init => field = value ?? field; } =
+        new SortedDictionary<string, string>(StringComparer.Ordinal);
 
     [JsonIgnore]
     public NodeId Member => NodeId.Of(Name, IsFounder ? "" : Incarnation);
@@ -66,7 +69,7 @@ public sealed record DirectoryIdentity(string Name, string Incarnation)
         var path = PathIn(directory);
         try
         {
-            return File.Exists(path) ? JsonSerializer.Deserialize<DirectoryIdentity>(File.ReadAllBytes(path), Json) : null;
+            return File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllBytes(path), Json) : null;
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
@@ -144,3 +147,7 @@ public sealed record DirectoryIdentity(string Name, string Incarnation)
 
     private static string PathIn(string directory) => Path.Combine(Path.GetFullPath(directory), FileName);
 }
+
+[JsonSourceGenerationOptions(WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+[JsonSerializable(typeof(DirectoryIdentity))]
+internal sealed partial class DirectoryIdentityJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json;
 using Quorate.Common.Messages;
@@ -6,6 +7,8 @@ using Quorate.Common.Upgrades;
 namespace Quorate.Common.Problems;
 
 /// <summary>Carries a problem in the timeline entry of its alert, so that a reader can authorize and translate it.</summary>
+[RequiresUnreferencedCode("Serializes JSON by reflection. The native programs do not use it.")]
+[RequiresDynamicCode("Serializes JSON by reflection. The native programs do not use it.")]
 internal static class AlertMessages
 {
     public static CodedMessage Of(string code, HealthProblem problem) => CodedMessage.Of(
