@@ -229,7 +229,7 @@ public class LeadersPageTests : ConsoleContext
         Gateway.Answer("POST", "/api/v1/cluster/election", new TransferLeadershipResponse("n3", 9));
         var page = Show();
         Press(page, "hold-election");
-        Assert.Contains("n2 steps down", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("other than n2 becomes the leader", Find(page, "confirm-consequences").TextContent);
 
         Submit(page, "confirm-dialog");
 

@@ -47,13 +47,14 @@ public sealed class LeaderStabilityTests
     [Theory]
     [InlineData(0, 0)]
     [InlineData(1, 2)]
-    public void PausesDuringBulkWrites_KeepTheLeader(int first, int second)
+    public void PausesThatGrowGradually_KeepTheLeader(int first, int second)
     {
-        for (var pause = 0; pause < 5; pause++)
+        int[] pausesMs = [150, 500, 900, 900, 900];
+        foreach (var pauseMs in pausesMs)
         {
             Write(bytes: 4 << 20);
             _machines[first].IsPaused = _machines[second].IsPaused = true;
-            Run(1500);
+            Run(pauseMs);
             _machines[first].IsPaused = _machines[second].IsPaused = false;
             Run(100);
         }
@@ -63,7 +64,7 @@ public sealed class LeaderStabilityTests
 
     [Theory]
     [InlineData(10, 0, 600)]
-    [InlineData(4 << 20, 0, 2600)]
+    [InlineData(4 << 20, 0, 600)]
     [InlineData(16 << 20, 15_000, 600)]
     public void SilentLeader_IsReplaced(int bytes, int idleMs, int withinMs)
     {
