@@ -41,7 +41,7 @@ public sealed record CollectionView(
 {
     /// <summary>
     /// Whether conflicts end without a resolution, so that losing versions are evicted. Null for system collections, on a
-    /// read replica, and before log format 12.
+    /// read replica, and while the log format is held.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? DiscardsLosers { get; init; }

@@ -15,7 +15,7 @@ public sealed record EventView(long Id, DateTimeOffset At, string Topic, string 
     private const string System = "system.";
 
     /// <summary>
-    /// Identifies the message independently of its wording, such as <c>lock.forced</c>. Absent for free text and for events that an earlier release stored.
+    /// Identifies the message independently of its wording, such as <c>lock.forced</c>. Absent for free text.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Code { get; init; }

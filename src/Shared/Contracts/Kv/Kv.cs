@@ -69,7 +69,7 @@ public sealed record KeyView(
 public sealed record KeyRevisionView(
     long Revision, string Change, DateTimeOffset At, JsonElement? Value, long Version, int Size, string? Reason, bool Truncated = false)
 {
-    /// <summary>Whether the value had neither a TTL nor a session. Omitted for a deletion or expiry, and for a value replaced before log format 8.</summary>
+    /// <summary>Whether the value had neither a TTL nor a session. Omitted for a deletion or expiry, and if that is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Permanent { get; init; }
 }

@@ -165,7 +165,7 @@ public sealed record QueueRates(double Enqueued, double Delivered, double Acked)
 public sealed record QueueConsumerView(string Name, long InFlight, long Waiting, long Delivered, long Acked, DateTimeOffset LastSeen)
 {
     /// <summary>
-    /// When the consumer last requested, awaited, settled or extended a message. Absent in rows of earlier versions.
+    /// When the consumer last requested, awaited, settled or extended a message. Absent if that is unknown.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LastActiveAt { get; init; }
