@@ -162,7 +162,7 @@ class CollectionView(TypedDict):
     createdAt: str | None
     #: Whether this is a read-only system collection.
     readOnly: bool
-    #: Whether conflicts end without a resolution, so that losing versions are evicted. Null for system collections, on a read replica, and before log format 12.
+    #: Whether conflicts end without a resolution, so that losing versions are evicted. Null for system collections, on a read replica, and while the log format is held.
     discardsLosers: NotRequired[bool | None]
     #: The value for `If-Match` in a change or a deletion. It does not cover the documents.
     revision: NotRequired[int | None]

@@ -136,7 +136,7 @@ export interface CollectionView {
   createdAt: string | null;
   /** Whether this is a read-only system collection. */
   readOnly: boolean;
-  /** Whether conflicts end without a resolution, so that losing versions are evicted. Null for system collections, on a read replica, and before log format 12. */
+  /** Whether conflicts end without a resolution, so that losing versions are evicted. Null for system collections, on a read replica, and while the log format is held. */
   discardsLosers?: boolean | null;
   /** The value for `If-Match` in a change or a deletion. It does not cover the documents. */
   revision?: number | null;
@@ -1582,7 +1582,7 @@ export interface QueueConsumerView {
   acked: number;
   /** The time of the consumer's last dequeue request. */
   lastSeen: string;
-  /** When the consumer last requested, awaited, settled or extended a message. Absent in rows of earlier versions. */
+  /** When the consumer last requested, awaited, settled or extended a message. Absent if that is unknown. */
   lastActiveAt?: string | null;
 }
 
