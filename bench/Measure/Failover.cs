@@ -101,13 +101,19 @@ internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
         var network = ((INetworkPeer)peer).Network!;
         var writers = peer.WritersWithout("");
         await Task.Delay(delay, cancel);
-        await Task.WhenAll(writers.Select(write => write(cancel)));
         await network.CutAsync();
         await Task.Delay(PartitionTime, cancel);
         var started = Stopwatch.GetTimestamp();
         await network.HealAsync();
         _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
         _loads.Add(0);
+
+        // A majority is enough for the first write. The next partition waits for the other members too.
+        foreach (var writer in writers)
+        {
+            await AwaitWriteAsync([writer], Stopwatch.GetTimestamp(), cancel);
+        }
+
         await Task.Delay(Settle, cancel);
     }
 
