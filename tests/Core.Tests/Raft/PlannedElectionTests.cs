@@ -91,6 +91,19 @@ public sealed class PlannedElectionTests
     }
 
     [Fact]
+    public void RetiringNode_RefusesARequestedElection()
+    {
+        var cluster = new TimedCluster();
+        var leader = cluster.Leader;
+        var stopping = cluster.Followers[0];
+        cluster.Act(stopping, raft => raft.Retire());
+
+        cluster.Act(stopping, raft => Assert.False(raft.RequestElection()));
+
+        Assert.True(leader.Raft!.TransferTarget.IsNone);
+    }
+
+    [Fact]
     public void Nodes_ThatAllRetire_HoldNoElection()
     {
         var cluster = new TimedCluster();

@@ -19,10 +19,10 @@ public sealed partial class RaftNode
     private bool IsLeaderSilent => Leader.IsNone || _ticksSinceLeader >= SilentHeartbeats * _config.HeartbeatTicks;
 
     /// <summary>Makes this node the next leader, if it can catch up within the longest election timeout.</summary>
-    /// <returns>False if this node leads or has no vote.</returns>
+    /// <returns>False if this node leads, has no vote, or is stopping.</returns>
     public bool RequestElection()
     {
-        if (Role == RaftRole.Leader || !Membership.IsVoter(Id))
+        if (Role == RaftRole.Leader || !Membership.IsVoter(Id) || _isRetiring)
         {
             return false;
         }

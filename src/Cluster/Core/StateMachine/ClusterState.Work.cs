@@ -11,7 +11,7 @@ public sealed partial class ClusterState
     /// </summary>
     public CommandResult? WouldRefuseWork(Command command, SessionSequence? number, string? idempotencyKey)
     {
-        if (number is { } sequence && (Sessions.Reply(sequence) is not null || IsTooOld(sequence)))
+        if (number is { } sequence && WasApplied(sequence))
         {
             return null;
         }
@@ -23,7 +23,9 @@ public sealed partial class ClusterState
 
         return RefuseWork(command);
 
-        bool IsTooOld(SessionSequence write) => write.Sequence < Sessions.Get(write.Session)?.OldestKept;
+        // A session keeps the replies of its newest writes only.
+        bool WasApplied(SessionSequence write) =>
+            Sessions.Reply(write) is not null || write.Sequence < Sessions.Get(write.Session)?.OldestKept;
     }
 
     /// <summary>The result of a command that exceeds the limit in the present state; otherwise null.</summary>
