@@ -78,6 +78,31 @@ public sealed class BoundedCostTests(BoundedCostTests.Cluster fixture) : IClassF
         Assert.Equal(150, snapshot.Payload.GetProperty("total").GetInt32());
     }
 
+    [Fact]
+    public async Task Topic_OfLargeElections_EndsItsSnapshotAtItsSize_AndSendsNoLargerDelta()
+    {
+        const int elections = 150;
+        var before = await SubscribeAsync(Topics.Elections);
+        var value = new string('x', 4000);
+        await Parallel.ForAsync(0, 16 * elections, new ParallelOptions { MaxDegreeOfParallelism = 32 }, CampaignAsync);
+        await using var hub = await ConnectAsync();
+        var resumeFrom = new Dictionary<string, long> { [Topics.Elections] = before.Version };
+
+        var messages = await hub.StreamAsyncCore<LiveMessage>("Subscribe", [new[] { Topics.Elections }, resumeFrom])
+            .Take(2).ToListAsync();
+
+        Assert.Equal(["missed", "snapshot"], messages.Select(message => message.Kind));
+        var snapshot = messages[1].Payload;
+        Assert.InRange(snapshot.GetProperty("items").GetRawText().Length, 8 << 20, (8 << 20) + 100_000);
+        Assert.InRange(snapshot.GetProperty("total").GetInt32(), elections, elections + 10);
+
+        async ValueTask CampaignAsync(int i, CancellationToken cancel)
+        {
+            var body = $$"""{"candidate":"c{{i}}","value":"{{value}}","ttlMs":600000}""";
+            (await _api.PostAsync(Routes.ElectionOf($"large{i % elections}") + "/campaign", body)).Ok();
+        }
+    }
+
     [Theory]
     [InlineData("cluster")]
     [InlineData("local")]

@@ -77,9 +77,12 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
 
         var passed = _changes.After(version).Where(key => Array.Exists(prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal))).ToArray();
         var keys = passed.Distinct(StringComparer.Ordinal).ToArray();
-        return keys.Length > MaxDelta
-            ? new TopicRead(_version, Everything(state, prefixes, limits), IsDelta: false, Missed: passed.Length)
-            : new TopicRead(_version, Some(state, keys, prefixes, limits), IsDelta: true);
+        if (Some(state, keys, prefixes, limits) is { } delta)
+        {
+            return new TopicRead(_version, delta, IsDelta: true);
+        }
+
+        return new TopicRead(_version, Everything(state, prefixes, limits), IsDelta: false, Missed: passed.Length);
     });
 
     /// <summary>Which name an event concerns; null when it does not concern this topic.</summary>
@@ -93,9 +96,6 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
 
     protected abstract TView ViewOf(TItem item, ClusterState state);
 
-    /// <summary>As a snapshot shows an item; by default as a delta does.</summary>
-    protected virtual TView FirstViewOf(TItem item, ClusterState state) => ViewOf(item, state);
-
     /// <param name="gone">Names that do not exist any more.</param>
     /// <param name="total">How many there are for who gets a part, up to <see cref="MaxCounted"/>; null: all.</param>
     protected abstract object Payload(IReadOnlyList<TView> items, IReadOnlyList<string> gone, long? total, ClusterState state);
@@ -103,25 +103,40 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     /// <summary>As a subscriber with limits receives an item, in snapshots and deltas.</summary>
     private protected virtual TView BoundedViewOf(TItem item, ClusterState state, ListLimits limits) => ViewOf(item, state);
 
-    private object Everything(ClusterState state, string[] prefixes, ListLimits limits) => Payload(
-        [.. Shown(state, prefixes).Select(item => limits == ListLimits.None ? FirstViewOf(item, state) : BoundedViewOf(item, state, limits))],
-        [],
-        Total(state, prefixes),
-        state);
+    private object Everything(ClusterState state, string[] prefixes, ListLimits limits) =>
+        Payload(PageOf(Shown(state, prefixes), state, limits), [], Total(state, prefixes), state);
+
+    /// <summary>The views of the first items that fit into one message.</summary>
+    private List<TView> PageOf(IEnumerable<TItem> items, ClusterState state, ListLimits limits)
+    {
+        if (limits == ListLimits.None)
+        {
+            return new PageBudget().Take(items.Select(item => ViewOf(item, state)));
+        }
+
+        return new PageBudget().Take(items.Select(item => BoundedViewOf(item, state, limits)));
+    }
 
     private IEnumerable<TItem> Shown(ClusterState state, string[] prefixes) => prefixes.SelectMany(prefix => All(state, prefix)).Take(MaxItems);
 
     private long? Total(ClusterState state, string[] prefixes) =>
         prefixes == Whole ? null : prefixes.SelectMany(prefix => All(state, prefix)).Take(MaxCounted).Count();
 
-    private object Some(ClusterState state, string[] keys, string[] prefixes, ListLimits limits)
+    /// <returns>Null if the changes do not fit into one message. A delta cannot be cut, as a snapshot can.</returns>
+    private object? Some(ClusterState state, string[] keys, string[] prefixes, ListLimits limits)
     {
-        var (found, gone) = (new List<TView>(keys.Length), new List<string>());
+        if (keys.Length > MaxDelta)
+        {
+            return null;
+        }
+
+        List<TItem> found = new(keys.Length);
+        List<string> gone = [];
         foreach (var key in keys)
         {
             if (Find(state, key) is { } item)
             {
-                found.Add(limits == ListLimits.None ? ViewOf(item, state) : BoundedViewOf(item, state, limits));
+                found.Add(item);
             }
             else
             {
@@ -129,7 +144,13 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
             }
         }
 
-        return Payload(found, gone, Total(state, prefixes), state);
+        var views = PageOf(found, state, limits);
+        if (views.Count < found.Count)
+        {
+            return null;
+        }
+
+        return Payload(views, gone, Total(state, prefixes), state);
     }
 
     private sealed class Part(KeyedTopic<TItem, TView> whole, string[] prefixes, ListLimits limits) : ITopic, IReplicatedTopic
