@@ -23,12 +23,12 @@ internal sealed class Workspace : IDisposable
     /// <summary>The name of a system in reports.</summary>
     public string Named(string system) => Version is null ? system : $"{Version}, {system}";
 
-    /// <summary>A program as it is published. Versions up to 0.2.0 precompiled their build output, which is used instead.</summary>
+    /// <summary>A program as it is published, or the build output of the benchmark itself.</summary>
     /// <exception cref="BenchException">It has not been built.</exception>
     public string Executable(string project, string name)
     {
         var framework = new DirectoryInfo(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
-        var path = project != "bench" && File.Exists(Path.Combine(Repository, "deploy/Platform.targets"))
+        var path = project != "bench"
             ? Path.Combine(Repository, "artifacts/programs", project == "src/Cli" ? "cli" : "", name)
             : Path.Combine(Repository, project, "bin", framework.Parent!.Name, framework.Name, name);
         return File.Exists(path) ? path : throw new BenchException($"{path} is missing: build it first, as bench/compare.sh does");

@@ -27,13 +27,17 @@ internal sealed class ApplyStall
     /// <summary>The topology while it cannot be read, because an entry that is being applied locks the state.</summary>
     /// <param name="last">The last reading. It no longer shows that anything is healthy.</param>
     /// <param name="isEmbedded">Whether a node runs in this process, and so applies the same entry.</param>
-    public static Topology Outdated(Topology last, Func<string, bool> isEmbedded) => Mark(last) with
+    public static Topology Outdated(Topology last, Func<string, bool> isEmbedded)
     {
-        At = DateTimeOffset.UtcNow,
-        LeaderlessSince = last.LeaderlessSince ?? last.At,
-        Nodes = [.. Mark(last).Nodes.Select(node => Unconfirmed(node, isEmbedded(node.Id), last.At))],
-        Links = [.. last.Links.Select(link => new LinkView(link.From, link.To, LinkStates.Unmeasured, null))],
-    };
+        var stalled = Mark(last);
+        return stalled with
+        {
+            At = DateTimeOffset.UtcNow,
+            LeaderlessSince = last.LeaderlessSince ?? last.At,
+            Nodes = [.. stalled.Nodes.Select(node => Unconfirmed(node, isEmbedded(node.Id), last.At))],
+            Links = [.. last.Links.Select(link => new LinkView(link.From, link.To, LinkStates.Unmeasured, null))],
+        };
+    }
 
     /// <param name="committed">
     /// The leader's commit index; null without a leader, and while the mirror is loading.
