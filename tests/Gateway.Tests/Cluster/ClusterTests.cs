@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Cluster;
@@ -76,6 +77,24 @@ public sealed class ClusterTests(ClusterFixture cluster)
 
         Assert.NotEqual(before, answer["leader"].GetString());
         Assert.Equal("operator", (await cluster.Api.GetAsync($"{Routes.Leaders}?limit=1")).Ok()["items"][0].GetProperty("cause").GetString());
+    }
+
+    [Fact]
+    public async Task LeaderRow_AfterManyElections_HasEachInItsTimeline()
+    {
+        var before = DateTimeOffset.UtcNow;
+        for (var i = 0; i <= LeaderPeriod.MaxKept; i++)
+        {
+            (await cluster.Api.PostAsync(Routes.Election)).Ok();
+        }
+
+        await Eventually.HoldsAsync(async () =>
+        {
+            var rows = (await cluster.Api.GetAsync($"{Routes.Systems}:leaders")).Ok()["items"]
+                .Deserialize<List<SystemLeader>>(ContractJson.Options)!;
+            var periods = rows.Where(row => row.Election is null).SelectMany(row => row.Timeline ?? []);
+            return periods.Count(period => period.Leader is not null && period.From > before) > LeaderPeriod.MaxKept;
+        });
     }
 
     [Fact]

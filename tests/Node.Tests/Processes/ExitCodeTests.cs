@@ -30,6 +30,14 @@ public sealed class ExitCodeTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("--id n1 --listen 127.0.0.1:0 --peers n1=127.0.0.1:7001 --data d", "--tls")]
+    [InlineData("lead n1 --peers n1=127.0.0.1:7001", "--secret-file")]
+    [InlineData("verify", "--data")]
+    [InlineData("certs --nodes n1", "--out")]
+    public void Empty_path_is_named_and_exits_with_2(string command, string option) =>
+        AssertOneLine(2, $"{option} must not be empty", [.. command.Split(' '), option, ""]);
+
     [Fact]
     public void Address_that_others_can_reach_without_a_secret_exits_with_2() =>
         AssertOneLine(2, "requires certificates or a secret", "--id", "n1", "--listen", "0.0.0.0:0", "--peers", "n1=127.0.0.1:7001", "--data", _data.Path);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 using Command = System.CommandLine.Command;
@@ -72,6 +73,12 @@ internal static class NodeCommandLine
     public static int Run(string[] args)
     {
         var parsed = Root().Parse(args);
+        var emptyPaths = parsed.CommandResult.Children.OfType<OptionResult>().Where(IsEmptyPath).ToList();
+        if (emptyPaths.Count > 0)
+        {
+            return Complain(ExitCode.Configuration, emptyPaths.Select(path => $"{path.Option.Name} must not be empty"));
+        }
+
         try
         {
             // Only without errors: the library would print the whole help on them.
@@ -155,6 +162,10 @@ internal static class NodeCommandLine
     }
 
     private static Option<string[]> Names(string name, string description) => new(name) { Description = description, HelpName = "NAME,...", AllowMultipleArgumentsPerToken = true };
+
+    /// <summary>An unset variable in a script gives an empty value, for which every file operation throws.</summary>
+    private static bool IsEmptyPath(OptionResult result) =>
+        result.Option.HelpName is "DIR" or "FILE" && result.Tokens.Any(token => token.Value.Length == 0);
 
     private static int MakeCertificates(string directory, int days, IReadOnlyList<CertificateName> names)
     {

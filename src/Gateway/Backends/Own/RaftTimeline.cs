@@ -5,9 +5,12 @@ namespace Quorate.Gateway.Backends.Own;
 /// <summary>Derives the timeline of a region's log from its replicated terms.</summary>
 internal sealed class RaftTimeline(ClusterClient cluster, LeaderObservations observations)
 {
+    /// <summary>An election adds two periods, and an unstable cluster holds many within the minutes of a strip.</summary>
+    private const int MaxPeriods = 100;
+
     public SystemLeader AddTo(SystemLeader row, Topology now)
     {
-        var terms = cluster.Peek(state => state.Terms.All().TakeLast(LeaderPeriod.MaxKept).ToList())
+        var terms = cluster.Peek(state => state.Terms.All().TakeLast(MaxPeriods).ToList())
             .ConvertAll(term => observations.WithOutage(LeadersTopic.Of(term, null)));
         if (terms is not [.., var last] || now.Engine is not null || cluster.IsReplaying)
         {
@@ -42,7 +45,7 @@ internal sealed class RaftTimeline(ClusterClient cluster, LeaderObservations obs
             return row;
         }
 
-        return row with { Timeline = [.. periods.TakeLast(LeaderPeriod.MaxKept)], LastChange = change };
+        return row with { Timeline = [.. periods.TakeLast(MaxPeriods)], LastChange = change };
 
         void Begin(DateTimeOffset from, string state, string? leader = null)
         {
