@@ -101,15 +101,16 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
     private void MakeRoom(int needed)
     {
         var used = _end - _start;
-        if (used == 0 && _buffer.Length > KeptCapacity && needed < InitialCapacity)
-        {
-            _buffer = new byte[InitialCapacity];
-        }
-
         if (_start > 0 && (used == 0 || _start + needed > _buffer.Length))
         {
             Buffer.BlockCopy(_buffer, _start, _buffer, 0, used);
             (_start, _end) = (0, used);
+        }
+
+        // The offsets are 0 by now, so they also fit the smaller buffer.
+        if (used == 0 && _buffer.Length > KeptCapacity && needed < InitialCapacity)
+        {
+            _buffer = new byte[InitialCapacity];
         }
 
         if (_end == _buffer.Length)
