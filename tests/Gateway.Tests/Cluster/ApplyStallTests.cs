@@ -21,6 +21,27 @@ public sealed class ApplyStallTests
             stall.Observe(applied, committed, TimeSpan.FromSeconds(second));
     }
 
+    [Fact]
+    public void Load_IsStalled_AfterItsLimitWithALeader_UntilItAdvances()
+    {
+        var stall = new LoadStall();
+        var second = 0;
+
+        Assert.DoesNotContain(true, Observe(seconds: 100, progress: 0, hasLeader: false));
+        Assert.DoesNotContain(true, Observe(seconds: 20, progress: 0, hasLeader: true));
+        Assert.DoesNotContain(true, Observe(seconds: 5, progress: 0, hasLeader: false));
+        Assert.Equal(9, Observe(seconds: 10, progress: 0, hasLeader: true).IndexOf(true));
+        Assert.DoesNotContain(false, Observe(seconds: 5, progress: 0, hasLeader: false));
+        Assert.DoesNotContain(true, Observe(seconds: 20, progress: 1, hasLeader: true));
+        Assert.DoesNotContain(true, Observe(seconds: 100, progress: null, hasLeader: true));
+
+        List<bool> Observe(int seconds, long? progress, bool hasLeader) =>
+        [
+            .. Enumerable.Range(0, seconds)
+                .Select(_ => stall.Observe(progress, hasLeader, TimeSpan.FromSeconds(++second))),
+        ];
+    }
+
     [Theory]
     [Trait("Category", "Slow")]
     [InlineData(true)]

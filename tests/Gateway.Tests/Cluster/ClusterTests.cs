@@ -80,21 +80,19 @@ public sealed class ClusterTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task LeaderRow_AfterManyElections_HasEachInItsTimeline()
+    public async Task LeaderRow_AfterManyElections_HasALongerTimelineThanOtherRows()
     {
-        var before = DateTimeOffset.UtcNow;
         for (var i = 0; i <= LeaderPeriod.MaxKept; i++)
         {
-            (await cluster.Api.PostAsync(Routes.Election)).Ok();
+            // Terms that begin within one millisecond would share a period.
+            var term = (await cluster.Api.PostAsync(Routes.Election)).Ok()["term"].GetInt64();
+            await Eventually.HoldsAsync(async () => (await RowAsync()).Epoch == term);
         }
 
-        await Eventually.HoldsAsync(async () =>
-        {
-            var rows = (await cluster.Api.GetAsync($"{Routes.Systems}:leaders")).Ok()["items"]
-                .Deserialize<List<SystemLeader>>(ContractJson.Options)!;
-            var periods = rows.Where(row => row.Election is null).SelectMany(row => row.Timeline ?? []);
-            return periods.Count(period => period.Leader is not null && period.From > before) > LeaderPeriod.MaxKept;
-        });
+        await Eventually.HoldsAsync(async () => (await RowAsync()).Timeline?.Count > LeaderPeriod.MaxKept);
+
+        async Task<SystemLeader> RowAsync() => (await cluster.Api.GetAsync($"{Routes.Systems}:leaders")).Ok()["items"]
+            .Deserialize<List<SystemLeader>>(ContractJson.Options)!.Single(row => row.Type == "raft");
     }
 
     [Fact]

@@ -6,6 +6,13 @@ namespace Quorate.Node.Access;
 
 public sealed partial class TcpNodeLink
 {
+    private long _stateBytes;
+
+    /// <summary>
+    /// The most bytes that any attempt has received of the awaited state. Attempts that fail alike do not raise it.
+    /// </summary>
+    internal long StateBytes => Volatile.Read(ref _stateBytes);
+
     private void Handle(ClientReply reply, FrameReader frames)
     {
         switch (reply)
@@ -91,17 +98,21 @@ public sealed partial class TcpNodeLink
         if (IsFollowed(epoch))
         {
             _events?.OnState(this, state);
+            Volatile.Write(ref _stateBytes, 0);
             HandedOn(epoch, state.AppliedIndex);
         }
     }
 
     private IEnumerable<ReadOnlyMemory<byte>> Records(FrameReader frames)
     {
+        var received = 0L;
         while (true)
         {
             switch (ReadReply(frames) ?? throw new EndOfStreamException("the connection ended during a state transfer"))
             {
                 case ClientReply.StatePart part:
+                    received += part.Packed.Length;
+                    Volatile.Write(ref _stateBytes, Math.Max(_stateBytes, received));
                     foreach (var record in ClientReplyCodec.Unpack(part.Packed))
                     {
                         yield return record;

@@ -31,6 +31,7 @@ public sealed class ClusterMonitor(
     private readonly GatewayRegistry? _gateways = services.GetService<GatewayRegistry>();
     private readonly Lock _gate = new();
     private readonly ApplyStall _stall = new();
+    private readonly LoadStall _loadStall = new();
     private volatile Reading? _current;
     private volatile ClusterAssessment _assessment = ClusterAssessment.None;
     private DateTimeOffset _origin;
@@ -135,7 +136,20 @@ public sealed class ClusterMonitor(
     {
         var followsNodes = topology is { Loading: null, Engine: null, Consortium: null };
         var committed = followsNodes ? _assessment.Leader?.CommitIndex.Value : null;
-        return _stall.Observe(cluster.AppliedIndex.Value, committed, BootClock.Now);
+        var isApplyStalled = _stall.Observe(cluster.AppliedIndex.Value, committed, BootClock.Now);
+        var isLoadStalled = _loadStall.Observe(LoadProgress(topology), _assessment.Leader is not null, BootClock.Now);
+        return isApplyStalled || isLoadStalled;
+    }
+
+    /// <returns>Null unless the state is being loaded from separate nodes.</returns>
+    private long? LoadProgress(Topology topology)
+    {
+        if (topology.Loading is not { } loading || !cluster.Links.All(link => link is TcpNodeLink))
+        {
+            return null;
+        }
+
+        return loading.Applied + cluster.Links.OfType<TcpNodeLink>().Sum(link => link.StateBytes);
     }
 
     private Topology Compose()
