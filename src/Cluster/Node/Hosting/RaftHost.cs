@@ -75,7 +75,7 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
         _connected = connected;
         _logger = logger;
         var name = options.Raft.Id.Value;
-        var isFounding = options.Founders.Count > 0 && log.Recovered.IsBlank;
+        var isFounding = options.Founders.Count > 0 && log.Recovered.HasNoEntry;
         FormatLimits = new FormatLimits(options.HeldFormat, options.ClientGrace, isFounding, TimeProvider.System);
         var (restored, state) = Recovery.Restore(options, log, snapshots, logger);
         _engine = new RaftEngine(new RaftNode(options.Raft, restored, new RandomJitter()), this);

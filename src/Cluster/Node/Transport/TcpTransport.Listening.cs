@@ -191,7 +191,8 @@ public sealed partial class TcpTransport
         catch (EndOfStreamException)
         {
             stream?.Dispose();
-            throw new HandshakeException("the peer disconnected during the handshake, which usually means that it has a different cluster secret");
+            throw new HandshakeException(
+                "the peer disconnected during the handshake. If this repeats, check that it has the same cluster secret");
         }
         catch
         {

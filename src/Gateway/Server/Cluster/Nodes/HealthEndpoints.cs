@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Logs.Links;
+using Quorate.Server.Platform.Hosting;
 using Quorate.Server.Platform.Permissions;
 
 namespace Quorate.Server.Cluster.Nodes;
@@ -26,7 +27,7 @@ internal static class HealthEndpoints
     private static async Task<Results<Ok<HealthReport>, JsonHttpResult<HealthReport>>> GetServing(
         ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, HttpContext context)
     {
-        var ready = await GetReady(cluster, topology, memory, context.RequestAborted);
+        var ready = await GetReady(cluster, topology, memory, context);
         return ready.Result is JsonHttpResult<HealthReport> { Value: { } report }
             && !cluster.HasLeader && !memory.IsExhausted()
             && context.RequestServices.GetService<AccessDirectory>() is { KnowsAccounts: true }
@@ -43,8 +44,9 @@ internal static class HealthEndpoints
     /// entries.
     /// </summary>
     private static async Task<Results<Ok<HealthReport>, JsonHttpResult<HealthReport>>> GetReady(
-        ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, CancellationToken cancel)
+        ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, HttpContext context)
     {
+        var cancel = context.RequestAborted;
         if (topology.Current.IsStalled)
         {
             // The mirror may be locked, so the report does not read it.
@@ -54,7 +56,7 @@ internal static class HealthEndpoints
 
         if (memory.IsExhausted())
         {
-            return NotReady(cluster, "This gateway has run out of memory. Raise its memory limit, or lower Cluster:QuotaBytes and delete data.");
+            return NotReady(cluster, "This gateway has run out of memory. Raise its memory limit, or lower the state quota and delete data.");
         }
 
         if (topology.Current.Consortium is { } view && (view.Phase != MemberPhases.Running || cluster.Leader is null))
@@ -77,6 +79,12 @@ internal static class HealthEndpoints
         {
             // What a client would do: it works only with a quorum and a mirror that follows.
             await cluster.ReadAsync(state => state.AppliedIndex, limit.Token);
+            if (context.RequestServices.GetService<OwnToken>() is { IsBeingIssued: true, Written: null })
+            {
+                // A script reads the file as soon as the gateway is ready.
+                return NotReady(cluster, "The file admin-token is not written yet.");
+            }
+
             return TypedResults.Ok(Report(cluster, HealthStatuses.Ready, DiskWatch.Warning(topology.Current)));
         }
         catch (ClusterUnavailableException error)

@@ -21,6 +21,9 @@ public sealed class OwnToken
 
     internal bool IsRequired { get; set; }
 
+    /// <summary>Whether the cluster has yet to answer the first request for the token.</summary>
+    internal bool IsBeingIssued { get; set; }
+
     /// <summary>What the data directory has, which may be valid no more.</summary>
     public string? Written { get; set; }
 }

@@ -37,6 +37,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         own.IsRequired = true;
+        own.IsBeingIssued = true;
         directory.Changed += _changed.Beat;
         return base.StartAsync(cancellationToken);
     }
@@ -53,6 +54,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         while (!stoppingToken.IsCancellationRequested)
         {
             var (next, wait) = (_changed.Next, Pause);
+            var isAnswered = true;
             try
             {
                 own.Written = await ReadAsync(_file, stoppingToken);
@@ -66,11 +68,18 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
             catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException or OperationCanceledException)
             {
                 // Until the next try.
+                isAnswered = error is not NoQuorumException { Upgrade: null };
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
                 NotWritten(logger, _file, error.Message);
+                own.IsBeingIssued = false;
                 return;
+            }
+
+            if (isAnswered)
+            {
+                own.IsBeingIssued = false;
             }
 
             await next.WaitAsync(wait, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
