@@ -91,6 +91,8 @@ public sealed partial class LogLink : INodeLink
 
     private ILinkEvents Events => Cluster;
 
+    int INodeLink.MaxCommandBytes => WithPeer(peer => peer.Member) is null ? int.MaxValue : Sequencer.MaxCommandBytes;
+
     /// <param name="address">Of an etcd or a Kafka.</param>
     public static LogLink Open(ConnectionString address, LogLinkOptions options) => new(LogDrivers.Installed.Open(address), options);
 

@@ -48,6 +48,9 @@ public sealed partial class ClusterClient
         }
     }
 
+    /// <summary>The longest encoded command that every link can submit.</summary>
+    internal int MaxCommandBytes => Links.Min(link => (int?)link.MaxCommandBytes) ?? int.MaxValue;
+
     /// <summary>The rest of the places is kept for renewals.</summary>
     private int PlacesForAll => _options.MaxPendingWrites - (_options.MaxPendingWrites / 8);
 
@@ -115,6 +118,11 @@ public sealed partial class ClusterClient
             var now = Environment.TickCount64;
             var write = new PendingWrite(this, ++_lastNumber, command, options, now + TimeoutMs);
             var length = write.Bytes.Length;
+            if (length > ByteBound.Small && length > MaxCommandBytes)
+            {
+                throw new CommandTooLargeException(length, MaxCommandBytes);
+            }
+
             if (new ByteBound(_options.MaxPendingBytes).Refuses(length, _pendingBytes) || (length > ByteBound.Small && now - _refusedAt < LeaderRestMs))
             {
                 throw new OverloadedException();

@@ -36,3 +36,7 @@ public sealed class OverloadedException() : ClusterUnavailableException("Too man
 /// <summary>The leader's disk is full; reads go on.</summary>
 public sealed class DiskFullException() : ClusterUnavailableException(
     "The disks of the leader and of all possible successors are full. Writes are rejected, and reads continue. Free space in their data directories.");
+
+/// <summary>The cluster can never accept the command, so a retry is of no use.</summary>
+internal sealed class CommandTooLargeException(int bytes, int maxBytes) : ArgumentException(
+    $"The write has {bytes} bytes, but this cluster accepts at most {maxBytes} in one write. Nothing was changed.");

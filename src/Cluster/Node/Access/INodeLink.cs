@@ -13,6 +13,9 @@ public interface INodeLink : IAsyncDisposable
     /// <summary>What the node said of itself last; null while it cannot be reached.</summary>
     NodeStatus? Status { get; }
 
+    /// <summary>The longest encoded command that the link can submit.</summary>
+    internal int MaxCommandBytes => int.MaxValue;
+
     /// <summary>Says where answers go. To be called once, before anything else.</summary>
     void Attach(ILinkEvents events);
 

@@ -68,6 +68,8 @@ public sealed partial class TcpNodeLink : INodeLink
     /// <summary>The node may also be elsewhere: the two addresses are tried in turn.</summary>
     public void TryAlso(EndPoint address) => _elsewhere = address;
 
+    int INodeLink.MaxCommandBytes => ClientProtocol.MaxCommandBytes;
+
     public void Attach(ILinkEvents events)
     {
         _events = events;
@@ -80,7 +82,7 @@ public sealed partial class TcpNodeLink : INodeLink
         {
             _events?.OnRefused(this, number, ProposeStatus.NotLeader);
         }
-        else if (command.Length > ClientProtocol.MaxCommandBytes || !output.TryWrite(new ClientRequest.Propose(term, number, command)))
+        else if (!output.TryWrite(new ClientRequest.Propose(term, number, command)))
         {
             _events?.OnRefused(this, number, ProposeStatus.Overloaded);
         }

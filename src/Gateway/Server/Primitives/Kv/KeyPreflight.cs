@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Options;
-using Quorate.Core.Sequencing;
 using Quorate.Server.Platform;
 using Quorate.Server.Platform.Permissions;
 
@@ -7,8 +6,8 @@ namespace Quorate.Server.Primitives.Kv;
 
 internal static class KeyPreflight
 {
-    /// <summary>A signed command also carries its key, reason and audit record.</summary>
-    private const int MaxSignedBytes = Sequencer.MaxCommandBytes - (64 << 10);
+    /// <summary>A command also carries its key, reason and audit record.</summary>
+    private const int CommandOverhead = 64 << 10;
 
     /// <summary>
     /// Reports which of a series of puts would be rejected now: for permissions, size, the state quota, a meter's funds, or a policy in Byzantine mode.
@@ -19,7 +18,9 @@ internal static class KeyPreflight
         Validate(request);
         var (services, rights) = (context.RequestServices, context.Rights());
         var (member, results) = (services.GetRequiredService<ICommitStrategy>().Member, services.GetRequiredService<ResultViews>());
-        var limit = Math.Min(services.GetRequiredService<IOptions<GatewayOptions>>().Value.MaxPayloadBytes, member is null ? int.MaxValue : MaxSignedBytes);
+        var limit = Math.Min(
+            services.GetRequiredService<IOptions<GatewayOptions>>().Value.MaxPayloadBytes,
+            services.GetRequiredService<ClusterClient>().MaxCommandBytes - CommandOverhead);
         var (growth, charges) = (request.GrowthBytes ?? 0, request.Charges?.ToDictionary() ?? []);
         return Query.Of(
             state => request.Keys.Select(put => ProblemOf(put) is null ? state.ForecastPut(put.Key, put.Size, member, ref growth, charges) : null).ToList(),

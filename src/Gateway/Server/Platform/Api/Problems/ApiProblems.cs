@@ -87,6 +87,7 @@ internal static class ApiProblems
         NoQuorumException lost => new(NoQuorum, lost.Detail ?? lost.Message) { RetryAfterMs = NoQuorumRetryMs },
         OverloadedException => Overload(error.Message),
         DiskFullException => new(DiskFull, error.Message),
+        CommandTooLargeException => new(PayloadTooLarge, error.Message) { Field = Body },
         InvalidArgumentException argument => new(InvalidArgument, argument.Message) { Field = argument.Field },
         RefusedRequestException refused => refused.Problem,
         MalformedBodyException => Malformed(error.Message),
