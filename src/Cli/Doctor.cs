@@ -49,6 +49,15 @@ internal sealed class Doctor(Call call)
         }
     }
 
+    private static string QuorumAdvice(Topology cluster) => cluster switch
+    {
+        { IsStalled: true } => "Follow the advice of the problem 'no_quorum'.",
+        { Consortium: not null } =>
+            "Contact the members that are not healthy ('quorate status'), or admit more ('quorate consortium admit').",
+        _ => "Start the nodes that are down, and repair the others and their links ('quorate status'), "
+            + "or add nodes ('quorate members add').",
+    };
+
     private async Task CheckClusterAsync(QuorateClient client, CancellationToken stop)
     {
         if (await ReadAsync("cluster", client.GetClusterAsync(stop)) is not { } cluster)
@@ -59,10 +68,7 @@ internal sealed class Doctor(Call call)
         var skew = (DateTimeOffset.UtcNow - cluster.At).Duration();
         Note(
             "quorum", cluster is { HasQuorum: true, FaultTolerance: > 0 }, cluster.HasQuorum ? ProblemSeverities.Warning : ProblemSeverities.Critical, ClusterCommands.Summary(cluster),
-            cluster.Consortium is null
-                ? "Start the nodes that are down, and repair the others and their links ('quorate status'), "
-                    + "or add nodes ('quorate members add')."
-                : "Contact the members that are not healthy ('quorate status'), or admit more ('quorate consortium admit').");
+            QuorumAdvice(cluster));
         Note(
             "clock", skew.TotalSeconds < 5, ProblemSeverities.Warning,
             $"The clocks of this machine and the gateway differ by {skew.TotalSeconds:0} s.", "Run NTP on both.");

@@ -26,7 +26,7 @@ public class FactWordsTests
         { "report is stuck: r1 holds it, with 3 waiting", 5 },
         { "mails has no consumer", 6 },
         { "The link from eu to us is disconnected", 7 },
-        { "The state of billing is unknown", 8 },
+        { "billing: state unknown", 8 },
         { "mymaster: two primaries", 9 },
     };
 
