@@ -162,6 +162,7 @@ public sealed partial class QuorateNode : IDisposable
             new TransportHandlers
             {
                 Received = message => _host?.Receive(message),
+                Receiving = peer => _host?.HearPartOfMessage(peer),
                 Drained = () => _host?.Work(),
                 PeerDisconnected = peer => _host?.ConnectionLost(peer),
                 Left = OnLeft,

@@ -23,6 +23,24 @@ public sealed class PatienceTests
         Assert.InRange(_cluster.FreezeLeaderUntilReplaced(), 200, UsualFailoverMs);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void LongMessage_KeepsTheLeader_OnlyIfItComesFromTheLeader(bool isFromLeader)
+    {
+        var leader = _cluster.Leader;
+        var followers = _cluster.Followers;
+        var sender = isFromLeader ? leader : followers[0];
+
+        for (var ms = 0; ms < 3000; ms += 50)
+        {
+            Array.ForEach(followers, node => _cluster.Act(node, raft => raft.HearPartOfMessage(sender.Id)));
+            _cluster.PassWithoutMessagesOf(leader, 50);
+        }
+
+        Assert.Equal(isFromLeader, _cluster.Leader == leader);
+    }
+
     [Fact]
     public void LeadersPause_AfterAShorterOne_CausesNoElection()
     {

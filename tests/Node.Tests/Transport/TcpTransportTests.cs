@@ -46,6 +46,7 @@ public sealed class TcpTransportTests
 
         Eventually.True(() => b.Received.Count == 10 && a.Received.Count == 5, "all arrived");
         Assert.All(a.Received.Concat(b.Received).OfType<AppendRequest>(), m => Assert.True(m.Entries[0].Data.Span.SequenceEqual(data)));
+        Assert.Equal([a.Id], b.Receiving.Distinct());
     }
 
     [Fact]

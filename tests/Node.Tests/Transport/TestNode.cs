@@ -20,6 +20,7 @@ internal sealed class TestNode : IDisposable
                     OnReceived(message);
                     Received.Enqueue(message);
                 },
+                Receiving = Receiving.Enqueue,
                 PeerDisconnected = Disconnected.Enqueue,
                 ClientConnected = clients,
                 Others = () => Others,
@@ -43,6 +44,8 @@ internal sealed class TestNode : IDisposable
     public RecordingLogger Logger { get; } = new();
 
     public ConcurrentQueue<Message> Received { get; } = new();
+
+    public ConcurrentQueue<NodeId> Receiving { get; } = new();
 
     public ConcurrentQueue<NodeId> Disconnected { get; } = new();
 

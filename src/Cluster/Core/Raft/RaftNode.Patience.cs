@@ -10,6 +10,21 @@ public sealed partial class RaftNode
 
     private int GraceTicks => (int)(_patience.GraceMs(StopwatchMs) / _config.TickMs);
 
+    /// <summary>
+    /// A long message from a peer is still arriving. Heartbeats wait behind it, so a follower counts its progress as a
+    /// heartbeat of its leader. The response confirms no read and no lease.
+    /// </summary>
+    public void HearPartOfMessage(NodeId peer)
+    {
+        if (Role != RaftRole.Follower || Leader != peer)
+        {
+            return;
+        }
+
+        HearLeader(peer);
+        _sendAfterSave.Add(new HeartbeatResponse(_config.Group, Id, peer, Term, ReadRound: 0, Report));
+    }
+
     private void ObserveLeaderGap()
     {
         // The silence before a new leader's first message is a failover, and not a pause.

@@ -12,6 +12,12 @@ public sealed partial class ClusterClient
     /// <summary>A cluster on two cores commits about 40 MB per second, so this takes a small part of the default timeout.</summary>
     private const long SendWindowBytes = 8 << 20;
 
+    /// <summary>
+    /// A write travels to the leader, to each follower and back to this client. Its deadline allows for that on a link
+    /// of about 30 Mbit/s.
+    /// </summary>
+    private const int TransferBytesPerMs = 1 << 10;
+
     /// <summary>A write that has ended stays until it is at the front.</summary>
     private readonly Queue<PendingWrite> _held = [];
     private long _heldBytes;
@@ -26,7 +32,7 @@ public sealed partial class ClusterClient
         Add(write);
         if (!write.IsHeld)
         {
-            Send(write);
+            SendFirst(write);
             return;
         }
 
@@ -51,8 +57,14 @@ public sealed partial class ClusterClient
             }
 
             EndHold(write);
-            Send(write);
+            SendFirst(write);
         }
+    }
+
+    private void SendFirst(PendingWrite write)
+    {
+        write.Deadline += write.Bytes.Length / TransferBytesPerMs;
+        Send(write);
     }
 
     private void EndHold(PendingWrite? write)

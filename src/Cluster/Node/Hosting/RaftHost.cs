@@ -167,6 +167,9 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
         _inbox.Add(message);
     }
 
+    /// <summary>A long message from another node is arriving. Called by the transport.</summary>
+    public void HearPartOfMessage(NodeId peer) => Post(node => node.HearPartOfMessage(peer));
+
     /// <summary>The connection to another node was lost. Called by the transport.</summary>
     public void ConnectionLost(NodeId peer) => Post(node => node.ConnectionLost(node.Leader.Name == peer ? node.Leader : peer));
 

@@ -7,6 +7,13 @@ namespace Quorate.Node.Transport;
 /// <param name="back">The connection on which this node sends to the peer.</param>
 internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset since, PeerConnection back)
 {
+    /// <summary>A leader that sends less than this during an election timeout is better replaced.</summary>
+    private const int MinProgressBytes = 32 << 10;
+
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
+
+    private TimeSpan _progressAt;
+    private int _progressBytes;
     private long _messages;
     private long _bytes;
     private volatile bool _closedByUs;
@@ -26,30 +33,30 @@ internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset s
     public ContactMeter Contact => back.Contact;
 
     /// <summary>Reads until the connection ends.</summary>
-    /// <param name="drained">Called after the last of the messages that have arrived together.</param>
     /// <exception cref="FormatException">A frame that is too large, or not a message of this peer to <paramref name="self"/>.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    public void ReadAll(Stream stream, int maxFrameBytes, NodeId self, Action<Message> received, Action drained)
+    public void ReadAll(Stream stream, int maxFrameBytes, NodeId self, TransportHandlers handlers)
     {
         var reader = new FrameReader(stream, maxFrameBytes, stream is NetworkStream ? socket : null)
         {
-            Received = partialBytes => Contact.OnBytes(BootClock.Now, partialBytes),
+            Received = partialBytes => OnBytes(partialBytes, handlers),
         };
         while (reader.Read() is { } frame)
         {
             Interlocked.Add(ref _bytes, frame.Length + FrameReader.PrefixSize);
+            _progressBytes = 0;
             if (frame.Span[0] == PeerProbe.Tag)
             {
                 back.OnProbe(PeerProbe.Read(frame));
             }
             else
             {
-                Deliver(MessageCodec.Read(frame), self, received);
+                Deliver(MessageCodec.Read(frame), self, handlers.Received);
             }
 
             if (!reader.HasNext)
             {
-                drained();
+                handlers.Drained();
             }
         }
     }
@@ -59,6 +66,20 @@ internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset s
         _closedByUs = true;
         Contact.OnDisconnected();
         socket.Dispose();
+    }
+
+    private void OnBytes(int partialBytes, TransportHandlers handlers)
+    {
+        var now = BootClock.Now;
+        Contact.OnBytes(now, partialBytes);
+        if (partialBytes - _progressBytes < MinProgressBytes || now - _progressAt < ProgressInterval)
+        {
+            return;
+        }
+
+        _progressAt = now;
+        _progressBytes = partialBytes;
+        handlers.Receiving(Card.Id);
     }
 
     private void Deliver(Message message, NodeId self, Action<Message> received)

@@ -254,7 +254,7 @@ public sealed partial class TcpTransport
         var reason = "the peer closed the connection";
         try
         {
-            inbound.ReadAll(stream, _options.MaxFrameBytes, _handlers.Card?.Invoke().Id ?? _options.Node, _handlers.Received, _handlers.Drained);
+            inbound.ReadAll(stream, _options.MaxFrameBytes, _handlers.Card?.Invoke().Id ?? _options.Node, _handlers);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {

@@ -210,6 +210,9 @@ public sealed record TransportHandlers
     /// <summary>A message from a peer. Called in order per peer, for several peers at the same time.</summary>
     public required Action<Message> Received { get; init; }
 
+    /// <summary>A long message from a peer has advanced. Called at most once per default heartbeat interval.</summary>
+    public Action<NodeId> Receiving { get; init; } = _ => { };
+
     /// <summary>The last of several messages that arrived together has been handed over. Called by the thread that handed them over.</summary>
     public Action Drained { get; init; } = () => { };
 

@@ -63,7 +63,22 @@ internal sealed class TimedCluster
                 Tick(node);
             }
 
-            DeliverExceptTo(frozen);
+            DeliverExcept(message => Array.Exists(frozen, node => node.Id == message.To));
+        }
+    }
+
+    /// <summary>All nodes run, but the messages of one stay in flight.</summary>
+    public void PassWithoutMessagesOf(SimNode sender, int ms)
+    {
+        for (var passed = 0; passed < ms; passed += TickMs)
+        {
+            _nowMs += TickMs;
+            foreach (var node in _cluster.Live)
+            {
+                Tick(node);
+            }
+
+            DeliverExcept(message => message.From == sender.Id);
         }
     }
 
@@ -88,14 +103,14 @@ internal sealed class TimedCluster
         return ms;
     }
 
-    private void DeliverExceptTo(SimNode[] frozen)
+    private void DeliverExcept(Predicate<Message> isHeld)
     {
         var inFlight = _cluster.Network.InFlight;
         var position = 0;
         while (position < inFlight.Count)
         {
             var message = inFlight[position];
-            if (Array.Exists(frozen, node => node.Id == message.To))
+            if (isHeld(message))
             {
                 position++;
                 continue;
