@@ -147,6 +147,8 @@ class CampaignResponse(TypedDict):
     #: The current leader.
     leader: str
     expiresAt: str | None
+    #: Whether the election and the lock of the same name exclude each other. Only a campaign returns it. It is omitted while the cluster's log format is held back.
+    excludesLock: NotRequired[bool]
 
 
 class CollectionView(TypedDict):

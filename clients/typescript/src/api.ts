@@ -121,6 +121,8 @@ export interface CampaignResponse {
   /** The current leader. */
   leader: string;
   expiresAt: string | null;
+  /** Whether the election and the lock of the same name exclude each other. Only a campaign returns it. It is omitted while the cluster's log format is held back. */
+  excludesLock?: boolean;
 }
 
 export interface CollectionView {

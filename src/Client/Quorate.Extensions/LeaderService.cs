@@ -14,7 +14,13 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
     private readonly LockOptions _options = OptionsFor(ttl ?? TimeSpan.FromSeconds(15));
 
     /// <summary>Default: an election.</summary>
-    public LeaderPrimitive Primitive { get; init; } = LeaderPrimitive.Election;
+    public LeaderPrimitive Primitive
+    {
+        get => ChosenPrimitive ?? LeaderPrimitive.Election;
+        init => ChosenPrimitive = value;
+    }
+
+    internal LeaderPrimitive? ChosenPrimitive { get; init; }
 
     /// <summary>Why this replica cannot campaign; null if it can.</summary>
     internal string? Failure { get; private set; }
@@ -26,7 +32,10 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
 
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await using var candidate = new Candidacy(client, Calls.Name(name), Candidacy.DefaultOwner, _options.Ttl);
+        await using var candidate = new Candidacy(client, Calls.Name(name), Candidacy.DefaultOwner, _options.Ttl)
+        {
+            RequiresExclusion = ChosenPrimitive is null,
+        };
         try
         {
             while (true)

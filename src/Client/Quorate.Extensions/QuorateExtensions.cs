@@ -33,15 +33,14 @@ public static class QuorateExtensions
     /// <summary>In place of <c>AddHostedService</c>: the service runs only in the replica that leads, as a new instance in each term. <see cref="LeaderService"/> explains the arguments.</summary>
     public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(this IServiceCollection services, string name, TimeSpan? ttl = null)
         where TService : class, IHostedService =>
-        services.AddLeaderService<TService>(name, LeaderPrimitive.Election, ttl);
+        AddLeaderOnly<TService>(services, name, primitive: null, ttl);
 
 #pragma warning disable RS0026 // The required primitive distinguishes the overloads.
     /// <summary>The same with a choice of primitive.</summary>
     public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
         this IServiceCollection services, string name, LeaderPrimitive primitive, TimeSpan? ttl = null)
         where TService : class, IHostedService =>
-        services.AddLogging().AddKeyedScoped<TService>(nameof(Quorate))
-            .AddSingleton<IHostedService>(provider => new LeaderOnly<TService>(provider, name, ttl) { Primitive = primitive });
+        AddLeaderOnly<TService>(services, name, primitive, ttl);
 #pragma warning restore RS0026
 
     /// <summary>Registers <see cref="IDistributedLockProvider"/>.</summary>
@@ -87,4 +86,11 @@ public static class QuorateExtensions
     internal static QuorateClient ClientOf(IServiceProvider provider) =>
         provider.GetService<QuorateClient>()
         ?? throw new InvalidOperationException("No Quorate connection is configured. Call services.AddQuorate(\"http://localhost:5080\").");
+
+    private static IServiceCollection AddLeaderOnly<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
+        IServiceCollection services, string name, LeaderPrimitive? primitive, TimeSpan? ttl)
+        where TService : class, IHostedService =>
+        services.AddLogging().AddKeyedScoped<TService>(nameof(Quorate)).AddSingleton<IHostedService>(
+            provider => new LeaderOnly<TService>(provider, name, ttl) { ChosenPrimitive = primitive });
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
+using Quorate.Gateway.Tests.Compatibility;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Api;
@@ -19,7 +20,9 @@ public sealed class BoundedCostTests(BoundedCostTests.Cluster fixture) : IClassF
     [InlineData("11", Routes.Transactions, "then")]
     public async Task Reads_BeyondTheLimit_AreRefusedAndNothingIsApplied(string format, string path, string member)
     {
-        await using var held = format == "11" ? await ClusterFixture.StartAsync("--nodes=1", "--format=11") : null;
+        // Only an upgraded cluster can have an earlier format.
+        await using var held = format == "11" ? await FirstReleaseGateway.StartAsync("--Cluster:Format=11") : null;
+        await Eventually.HoldsAsync(() => held is null || held.Cluster.Peek(state => state.Formats.Version) == 11);
         var api = held?.Api ?? _api;
         (await api.PutAsync(Routes.Key("large"), $$"""{"value":{{Large}}}""")).Ok();
         var reads = Repeat("""{"op":"get","key":"large"}""", 999);

@@ -5,6 +5,9 @@ namespace Quorate.Client;
 /// </summary>
 internal sealed class Candidacy(QuorateClient client, string election, string owner, TimeSpan ttl) : ICandidate, IAsyncDisposable
 {
+    private const string WithoutExclusion = "Below log format 12, a program of version 0.9.0 can lead through a lock "
+        + "of this name at the same time. Finish the cluster's upgrade, or choose a LeaderPrimitive.";
+
     private static readonly TimeSpan ResignPatience = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -14,6 +17,12 @@ internal sealed class Candidacy(QuorateClient client, string election, string ow
 
     public static string DefaultOwner => $"{Environment.MachineName}/{Environment.ProcessId}";
 
+    /// <summary>
+    /// Whether the program has left the primitive to the default. Built with 0.9.0, the same program leads through a
+    /// lock, so this one must not lead unless the cluster excludes that lock.
+    /// </summary>
+    public bool RequiresExclusion { get; init; }
+
     public async Task<SyncLock?> TryAcquireAsync(CancellationToken cancellation)
     {
         var candidate = _waitingAs ??= $"{owner}/{Guid.NewGuid():N}";
@@ -22,6 +31,14 @@ internal sealed class Candidacy(QuorateClient client, string election, string ow
         try
         {
             var standing = await client.CampaignAsync(election, request, cancellation);
+            if (RequiresExclusion && !standing.ExcludesLock)
+            {
+                _waitingAs = null;
+                await ResignAsync(candidate, cancellation);
+                throw new QuorateException(QuorateException.ProblemOf(
+                    409, "The cluster is being upgraded", WithoutExclusion, ErrorCodes.ClusterUpgrading));
+            }
+
             if (standing.FencingToken is not { } token)
             {
                 return null;

@@ -47,10 +47,15 @@ internal static class ElectionEndpoints
     {
         var command = ElectionRequests.ToCommand(name.Value, request);
         var wait = ElectionRequests.WaitOf(request);
-        return Execute.By(ExecuteAsync, Standing(name, request.Candidate));
+        var respond = Standing(name, request.Candidate);
+        var excludesLock = false;
+        return Execute.By(ExecuteAsync, (CommandResult.ElectionStanding result, LeaseCalendar calendar) =>
+            respond(result, calendar) with { ExcludesLock = excludesLock });
 
         async Task<CommandResult> ExecuteAsync(ClusterClient cluster, WriteHeaders headers, HttpContext context)
         {
+            // Read before the command, because a later raise of the format would not have guarded it.
+            excludesLock = cluster.Peek(state => state.Formats.Rules.HasOneLeaderPerName);
             await NameRivals.AwaitHoldersAsync(name.Value, (long)wait.TotalMilliseconds, cluster, context);
             return await cluster.ExecuteAsync(command, headers, context, async result =>
             {
