@@ -42,6 +42,20 @@ public sealed class PatienceTests
     }
 
     [Fact]
+    public void ProgressOfALongMessage_MakesTheLeaderSendNothingAgain()
+    {
+        var leader = _cluster.Leader;
+        _cluster.Write(bytes: 1_000_000);
+        _cluster.PassWithoutMessagesOf(leader, 50);
+        var sent = _cluster.AppendsInFlight;
+
+        _cluster.Act(_cluster.Followers[0], raft => raft.HearPartOfMessage(leader.Id));
+        _cluster.PassWithoutMessagesOf(leader, 50);
+
+        Assert.Equal(sent, _cluster.AppendsInFlight);
+    }
+
+    [Fact]
     public void LeadersPause_AfterAShorterOne_CausesNoElection()
     {
         var term = _cluster.Leader.Raft!.Term;

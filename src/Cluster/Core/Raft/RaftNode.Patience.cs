@@ -12,7 +12,7 @@ public sealed partial class RaftNode
 
     /// <summary>
     /// A long message from a peer is still arriving. Heartbeats wait behind it, so a follower counts its progress as a
-    /// heartbeat of its leader. The response confirms no read and no lease.
+    /// heartbeat of its leader.
     /// </summary>
     public void HearPartOfMessage(NodeId peer)
     {
@@ -22,7 +22,11 @@ public sealed partial class RaftNode
         }
 
         HearLeader(peer);
-        _sendAfterSave.Add(new HeartbeatResponse(_config.Group, Id, peer, Term, ReadRound: 0, Report));
+
+        // A response about no snapshot only shows that this node is active. After a heartbeat's response, the leader
+        // would take the unacknowledged message for lost, and send it again.
+        _sendAfterSave.Add(
+            new SnapshotResponse(_config.Group, Id, peer, Term, LogIndex.Zero, NextOffset: 0, Installed: false));
     }
 
     private void ObserveLeaderGap()

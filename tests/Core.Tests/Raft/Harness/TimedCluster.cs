@@ -33,6 +33,8 @@ internal sealed class TimedCluster
 
     public ElectionCause LastCause { get; private set; }
 
+    public int AppendsInFlight => _cluster.Network.InFlight.Count(message => message is AppendRequest);
+
     public void Act(SimNode node, Action<RaftNode> act) => _cluster.Act(node, act);
 
     /// <summary>Proposes an entry, which stays in flight until time passes.</summary>
