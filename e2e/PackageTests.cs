@@ -11,7 +11,12 @@ public sealed class PackageTests
     {
         using var clone = new TempDirectory();
         var integrations = Terminal.BlocksBetween("docs/guides/dotnet.md", "## Connect", "## Client API", "csharp");
-        var blocks = integrations.Where(block => !block.Contains("Projects.")).ToArray();
+
+        // The blocks that are left out need an Aspire host or a test project.
+        var blocks = integrations.Where(block => !block.Contains("Projects.") && !block.Contains("WebApplicationFactory"))
+            .ToArray();
+        var statements = blocks[1..].Select(block => block.Split("\nclass ")[0]);
+        var classes = blocks.SelectMany(block => block.Split("\nclass ")[1..]).Select(rest => $"class {rest}\n");
         var said = await Terminal.RunAsync(gateway: null, script: $$"""
             CLONE={{clone.Path}}
             projects=$(cd '{{Paths.Repository}}'; find src -name '*.csproj' ! -path 'src/Cli/*' -printf '"%p"\n' | paste -sd,)
@@ -31,8 +36,15 @@ public sealed class PackageTests
             await using var services = new ServiceCollection().AddQuorateInMemory().AddQuorateLocks().BuildServiceProvider();
             IDistributedLock report = services.GetRequiredService<IDistributedLockProvider>().CreateLock("report");
             Console.WriteLine($"{report.TryAcquire() is not null} {report.TryAcquire() is not null}");
-            var onlyCompiled = async (IDistributedLockProvider locks, QuorateClient client, string connection, string user, Func<CancellationToken, Task> SendInvoiceAsync) => { {{string.Concat(blocks[1..])}} };
+            var onlyCompiled = async (IDistributedLockProvider locks, QuorateClient client, string connection, string user, Func<CancellationToken, Task> SendInvoiceAsync) => { {{string.Concat(statements)}} };
+            {{string.Concat(classes)}}
             abstract class Billing : BackgroundService;
+            record Order(string Id);
+            interface Payments
+            {
+                Task ChargeAsync(Order order, string key, CancellationToken cancellation);
+                Task RefundAsync(Order order, CancellationToken cancellation);
+            }
             END
             dotnet run --disable-build-servers
             """);

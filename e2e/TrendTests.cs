@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Quorate.EndToEnd;
 
@@ -24,7 +25,7 @@ public sealed class TrendTests(Chromium browser)
         await Expect(tab.Row("queue-row", "idle").GetByTestId("row-trend")).ToHaveTextAsync("steady");
         await tab.GoAsync("/replication");
         await Expect(tab.TestId("lag-worst")).ToHaveAttributeAsync("data-key", "shop/senders/mails");
-        await Expect(tab.TestId("headline")).ToContainTextAsync("senders has stopped");
+        await Expect(tab.TestId("headline")).ToContainTextAsync(new Regex("senders is .+ behind"));
 
         async Task<bool> WorkAsync()
         {
