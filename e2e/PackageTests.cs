@@ -13,7 +13,8 @@ public sealed class PackageTests
         var integrations = Terminal.BlocksBetween("docs/guides/dotnet.md", "## Connect", "## Client API", "csharp");
 
         // The blocks that are left out need an Aspire host or a test project.
-        var blocks = integrations.Where(block => !block.Contains("Projects.") && !block.Contains("WebApplicationFactory"))
+        var blocks = integrations
+            .Where(block => !block.Contains("Projects.") && !block.Contains("WebApplicationFactory"))
             .ToArray();
         var statements = blocks[1..].Select(block => block.Split("\nclass ")[0]);
         var classes = blocks.SelectMany(block => block.Split("\nclass ")[1..]).Select(rest => $"class {rest}\n");
@@ -36,7 +37,8 @@ public sealed class PackageTests
             await using var services = new ServiceCollection().AddQuorateInMemory().AddQuorateLocks().BuildServiceProvider();
             IDistributedLock report = services.GetRequiredService<IDistributedLockProvider>().CreateLock("report");
             Console.WriteLine($"{report.TryAcquire() is not null} {report.TryAcquire() is not null}");
-            var onlyCompiled = async (IDistributedLockProvider locks, QuorateClient client, string connection, string user, Func<CancellationToken, Task> SendInvoiceAsync) => { {{string.Concat(statements)}} };
+            var onlyCompiled = async (IDistributedLockProvider locks, QuorateClient client, string connection,
+                string user, Func<CancellationToken, Task> SendInvoiceAsync) => { {{string.Concat(statements)}} };
             {{string.Concat(classes)}}
             abstract class Billing : BackgroundService;
             record Order(string Id);

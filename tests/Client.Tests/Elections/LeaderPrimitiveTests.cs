@@ -95,6 +95,20 @@ public sealed class LeaderPrimitiveTests(MethodGateway shared) : MethodTestBase(
     }
 
     [Fact]
+    public async Task AddLeaderService_WithTheLockPrimitive_HoldsALock()
+    {
+        await using var services = new ServiceCollection().AddSingleton(Client)
+            .AddLeaderService<Idle>(Name, LeaderPrimitive.Lock).BuildServiceProvider();
+        var service = services.GetRequiredService<IHostedService>();
+
+        await service.StartAsync(default);
+
+        await Eventually.HoldsAsync(async () => (await Client.ListLocksAsync(Name)).Items.Count == 1);
+        Assert.Null((await Client.GetElectionAsync(Name).OrNullAsync())?.Leader);
+        await service.StopAsync(default);
+    }
+
+    [Fact]
     [Trait("Category", "Slow")]
     public async Task TermFence_NeedsNoPermissionOnLocks_AndGuardsProcedures()
     {

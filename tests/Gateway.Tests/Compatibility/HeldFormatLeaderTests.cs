@@ -1,4 +1,8 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Quorate.Client;
+using Quorate.Extensions;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
@@ -23,5 +27,36 @@ public sealed class HeldFormatLeaderTests
         Assert.Contains("choose a LeaderPrimitive", error.Message);
         await chosen.WaitAsync().WaitAsync(Eventually.Deadline);
         Assert.False(usual.IsLeader);
+    }
+
+    [Fact]
+    public async Task LeaderService_WithTheDefaultPrimitive_DoesNotRun_AndIsDegraded()
+    {
+        await using var gateway = await FirstReleaseGateway.StartAsync("--Cluster:Format=11");
+        await Eventually.HoldsAsync(() => gateway.Cluster.Peek(state => state.Formats.Version) == 11);
+        var started = new TaskCompletionSource();
+        var services = new ServiceCollection().AddSingleton(started);
+        services.AddQuorate($"{gateway.Address};token={gateway.Token}").AddLeaderService<Billing>("billing");
+        services.AddHealthChecks().AddQuorate();
+        await using var provider = services.BuildServiceProvider();
+        var service = provider.GetServices<IHostedService>().OfType<LeaderService>().Single();
+        var health = provider.GetRequiredService<HealthCheckService>();
+
+        await service.StartAsync(default);
+
+        await Eventually.HoldsAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Degraded);
+        var report = await health.CheckHealthAsync();
+        Assert.Contains("choose a LeaderPrimitive", report.Entries.Single().Value.Description);
+        Assert.False(started.Task.IsCompleted);
+        await service.StopAsync(default);
+    }
+
+    private sealed class Billing(TaskCompletionSource started) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            started.SetResult();
+            return Task.CompletedTask;
+        }
     }
 }

@@ -103,7 +103,10 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
                 $"The backend '{backend.Name}' has no elections. Use a ClusterSyncBackend, or LeaderPrimitive.Lock.");
         }
 
-        return new Candidacy(cluster.Client, name, owner, _options.Ttl) { RequiresExclusion = _options.Primitive is null };
+        return new Candidacy(cluster.Client, name, owner, _options.Ttl)
+        {
+            RequiresExclusion = _options.Primitive is null,
+        };
     }
 
     private async Task StandAsync(ICandidate candidate)

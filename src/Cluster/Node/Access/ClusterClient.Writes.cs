@@ -118,6 +118,8 @@ public sealed partial class ClusterClient
             var now = Environment.TickCount64;
             var write = new PendingWrite(this, ++_lastNumber, command, options, now + TimeoutMs);
             var length = write.Bytes.Length;
+
+            // Every link takes a small write, so the usual write does not enumerate the links for their limits.
             if (length > ByteBound.Small && length > MaxCommandBytes)
             {
                 throw new CommandTooLargeException(length, MaxCommandBytes);

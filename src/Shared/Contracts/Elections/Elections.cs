@@ -76,7 +76,8 @@ public sealed record CampaignRequest(
 /// <param name="Position">The candidate's position in the queue, starting at 1; 0 for the leader.</param>
 /// <param name="Leader">The current leader.</param>
 public sealed record CampaignResponse(
-    string Election, string Candidate, bool Elected, long? FencingToken, int Position, string Leader, DateTimeOffset? ExpiresAt)
+    string Election, string Candidate, bool Elected, long? FencingToken, int Position, string Leader,
+    DateTimeOffset? ExpiresAt)
 {
     /// <summary>
     /// Whether the election and the lock of the same name exclude each other. Only a campaign returns it. It is omitted
