@@ -39,31 +39,39 @@ public sealed partial class EveryPageTests(Chromium browser)
     private readonly List<string> _findings = [];
     private readonly HashSet<string> _paths = [];
 
-    [BrowserFact(RedisServer.Program)]
+    [BrowserTheory(RedisServer.Program)]
     [Trait("Category", "Extended")]
-    public async Task EveryPage_atLaptopAndPhoneWidth_isReadableAndAccessible()
+    [InlineData(null)]
+    [InlineData("zh")]
+    public async Task EveryPage_atLaptopAndPhoneWidth_isReadableAndAccessible(string? language)
     {
         var routes = RoutesOfTheConsole().Except([.. OfARow, .. OfAConsortium]);
         var addresses = routes.SelectMany(route => Addresses.GetValueOrDefault(route, [route])).ToList();
-        await using (var demo = await Gateway.StartAsDeliveredAsync("--demo", "--regions", "eu,us"))
-        {
-            await Deadlines.EventuallyAsync(
-                async () => (await demo.Client.ListIncidentsAsync()).Items.Count > 0, "the demo has an incident");
-            await Deadlines.EventuallyAsync(
-                async () => (await demo.Client.ListConflictsAsync()).Items.Count > 0, "the demo has a conflict");
-            var incident = (await demo.Client.ListIncidentsAsync()).Items[0];
-            await demo.Client.PutLedgerAccountAsync("acme");
-            await VisitAsync(demo, [.. addresses, Routes.IncidentPage(incident.Id)]);
-        }
+        await using var demo = await Gateway.StartAsDeliveredAsync("--demo", "--regions", "eu,us");
+        await Deadlines.EventuallyAsync(
+            async () => (await demo.Client.ListIncidentsAsync()).Items.Count > 0, "the demo has an incident");
+        await Deadlines.EventuallyAsync(
+            async () => (await demo.Client.ListConflictsAsync()).Items.Count > 0, "the demo has a conflict");
+        var incident = (await demo.Client.ListIncidentsAsync()).Items[0];
+        await demo.Client.PutLedgerAccountAsync("acme");
 
-        await using (var consortium = await Gateway.StartAsDeliveredAsync(
-            "--Deployment:Mode=P2P", "--Consensus:Algorithm=Byzantine"))
-        {
-            await VisitAsync(consortium, OfAConsortium);
-        }
+        await VisitAsync(demo, [.. addresses, Routes.IncidentPage(incident.Id)], language);
 
         Assert.True(_findings.Count == 0, string.Join('\n', _findings));
         Assert.All(OfARow, route => Assert.Contains(_paths, path => path.StartsWith(route.Replace("{Id}", ""))));
+    }
+
+    [BrowserFact]
+    [Trait("Category", "Extended")]
+    public async Task EveryPageOfAConsortium_atLaptopAndPhoneWidth_isReadableAndAccessible()
+    {
+        await using var consortium = await Gateway.StartAsDeliveredAsync(
+            "--Deployment:Mode=P2P", "--Consensus:Algorithm=Byzantine");
+
+        await VisitAsync(consortium, OfAConsortium, language: null);
+        await VisitAsync(consortium, OfAConsortium, "zh");
+
+        Assert.True(_findings.Count == 0, string.Join('\n', _findings));
     }
 
     [BrowserFact]
@@ -110,24 +118,21 @@ public sealed partial class EveryPageTests(Chromium browser)
     [GeneratedRegex("""^@page "(.+)" *$""", RegexOptions.Multiline)]
     private static partial Regex PageDirective();
 
-    private async Task VisitAsync(Gateway gateway, IReadOnlyList<string> addresses)
+    private async Task VisitAsync(Gateway gateway, IReadOnlyList<string> addresses, string? language)
     {
-        foreach (var language in (string?[])[null, "zh"])
+        await using var tab = await browser.OpenAsync(gateway, "/account", Laptop with { Language = language });
+        foreach (var address in addresses)
         {
-            await using var tab = await browser.OpenAsync(gateway, "/account", Laptop with { Language = language });
-            foreach (var address in addresses)
-            {
-                await tab.GoAsync(address);
-                await CheckAsync(tab, language);
+            await tab.GoAsync(address);
+            await CheckAsync(tab, language);
 
-                // The first row leads to a panel or to a page of details.
-                var rows = await tab.Page.Locator("main .data-table a.row[href]").EvaluateAllAsync<string[]>(
-                    "links => links.slice(0, 1).map(link => link.href)");
-                foreach (var row in rows)
-                {
-                    await tab.GoAsync(row);
-                    await CheckAsync(tab, language);
-                }
+            // The first row leads to a panel or to a page of details.
+            var rows = await tab.Page.Locator("main .data-table a.row[href]").EvaluateAllAsync<string[]>(
+                "links => links.slice(0, 1).map(link => link.href)");
+            foreach (var row in rows)
+            {
+                await tab.GoAsync(row);
+                await CheckAsync(tab, language);
             }
         }
     }

@@ -9,5 +9,6 @@ internal sealed class BrowserFactAttribute : FactAttribute
 /// <inheritdoc cref="BrowserFactAttribute"/>
 internal sealed class BrowserTheoryAttribute : TheoryAttribute
 {
-    public BrowserTheoryAttribute() => Skip = Chromium.WhyMissing;
+    public BrowserTheoryAttribute(params string[] programs) =>
+        Skip = Chromium.WhyMissing ?? LocalServer.WhyMissing(programs);
 }
