@@ -9,7 +9,9 @@ public partial class App
 
     /// <summary><c>dashboard.js</c> and its imports, which the browser would otherwise discover a round trip later.</summary>
     private static readonly string[] FirstModules =
-        ["charts", "columns", "connection", "dashboard", "downloads", "drafts", "links", "typing", "visibility"];
+    [
+        "charts", "columns", "connection", "dashboard", "downloads", "drafts", "links", "names", "typing", "visibility",
+    ];
 
     private static readonly string[] Modules = [.. FirstModules, "editors", "passkeys"];
 

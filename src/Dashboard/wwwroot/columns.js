@@ -6,6 +6,9 @@ import { addTails, markNames, shortNamePx } from './names.js';
 const shortestNamePx = 112;
 const nameStepPx = 8;
 
+// The elements to which the style sheet applies --name-width.
+const limitedNames = 'td :is([data-name], .cut:not(.rest))';
+
 const rules = document.head.appendChild(document.createElement('style'));
 const ruled = new Set();
 const layouts = new WeakMap();
@@ -73,19 +76,34 @@ function fit(table) {
 }
 
 function makeRoom(table, box) {
+  // A new width on the table would restyle all of its elements, so the search sets it only on the names.
+  const names = box.querySelectorAll(limitedNames);
+  let limit;
+  const limitNames = width => {
+    limit = `${width}px`;
+    for (const name of names) name.style.setProperty('--name-width', limit);
+  };
+
+  table.toggleAttribute('data-tight', true);
+  foldAndShorten(table, box, limitNames);
+  for (const name of names) name.style.removeProperty('--name-width');
+  table.style.setProperty('--name-width', limit);
+}
+
+function foldAndShorten(table, box, limitNames) {
   let width = shortNamePx;
-  limitNames(table, width);
+  limitNames(width);
   for (const head of minorHeads(table)) {
     if (!head.matches('.secondary') && overflows(box)) {
       width = shortestNamePx;
-      limitNames(table, width);
+      limitNames(width);
     }
     if (!overflows(box)) break;
     fold(table, idOf(head));
   }
-  if (overflows(box)) limitNames(table, shortestNamePx);
+  if (overflows(box)) limitNames(shortestNamePx);
   if (!overflows(box)) {
-    widenNames(table, box, width);
+    widenNames(table, box, width, limitNames);
   } else if (!box.querySelector('.pinned')) {
     // A user who has asked for more columns than fit scrolls instead.
     table.toggleAttribute('data-wraps', true);
@@ -93,20 +111,15 @@ function makeRoom(table, box) {
 }
 
 // Gives the names the room that the columns leave.
-function widenNames(table, box, fitting) {
+function widenNames(table, box, fitting, limitNames) {
   let tooWide = table.clientWidth / 2;
   while (tooWide - fitting > nameStepPx) {
     const width = Math.round((fitting + tooWide) / 2);
-    limitNames(table, width);
+    limitNames(width);
     if (overflows(box)) tooWide = width;
     else fitting = width;
   }
-  limitNames(table, fitting);
-}
-
-function limitNames(table, width) {
-  table.toggleAttribute('data-tight', true);
-  table.style.setProperty('--name-width', `${width}px`);
+  limitNames(fitting);
 }
 
 function fold(table, id) {

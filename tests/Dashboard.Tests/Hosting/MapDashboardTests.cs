@@ -71,11 +71,16 @@ public sealed class MapDashboardTests : IAsyncLifetime
     public async Task Page_PreloadsEveryModule_ThatTheCircuitWaitsFor()
     {
         var page = await _http.GetStringAsync("/");
-        var script = await _http.GetStringAsync("/_content/Quorate.Dashboard/dashboard.js");
+        List<string> imports = ["dashboard.js"];
 
-        var imports = Regex.Matches(script, @"'\./(\w+\.js)';").Select(match => match.Groups[1].Value).ToList();
+        for (var next = 0; next < imports.Count; next++)
+        {
+            var script = await _http.GetStringAsync($"/_content/Quorate.Dashboard/{imports[next]}");
+            var found = Regex.Matches(script, @"'\./(\w+\.js)';").Select(match => match.Groups[1].Value);
+            imports = [.. imports.Union(found)];
+        }
 
-        Assert.NotEmpty(imports);
+        Assert.Contains("names.js", imports);
         Assert.All(imports, module => Assert.Matches($"rel=\"modulepreload\" href=\"[^\"]*/{module}", page));
     }
 
