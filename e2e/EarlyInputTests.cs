@@ -99,6 +99,32 @@ public sealed class EarlyInputTests(Chromium browser)
     }
 
     [BrowserFact]
+    public async Task FirstRender_withLatency_hasTheFocusOnTheHeading_andRoutesLinks()
+    {
+        await using var gateway = await Gateway.StartAsync();
+        await using var tab = await browser.OpenAsync(gateway, "/");
+        await tab.Page.AddInitScriptAsync($$"""
+            {{AddLatency}}
+            new MutationObserver((_, observer) => {
+              if (!document.querySelector('[data-ready=true]')) return;
+              observer.disconnect();
+              setTimeout(() => {
+                window.firstFocus = document.activeElement.textContent.trim();
+                document.querySelector('[data-testid=nav-queues]').click();
+              });
+            }).observe(document, { childList: true, subtree: true, attributes: true });
+            """);
+
+        await tab.Page.GotoAsync("/locks");
+
+        await Expect(tab.Page.Locator("h1")).ToHaveTextAsync("Queues");
+        await Expect(tab.Page.Locator("h1")).ToBeFocusedAsync();
+
+        // A new document would have lost this value.
+        Assert.Equal("Locks", await tab.Page.EvaluateAsync<string>("window.firstFocus"));
+    }
+
+    [BrowserFact]
     public async Task Input_beforeTheCircuit_worksOrVisiblyWaits()
     {
         await using var gateway = await Gateway.StartAsync();

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Components.Routing;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.Options;
 
@@ -15,6 +16,7 @@ internal sealed class PageLoad(
     OtherRegions others,
     TabIncidents incidents,
     Browser browser,
+    INavigationInterception links,
     Clock clock,
     IOptions<DashboardOptions> options,
     TimeProvider time) : IDisposable
@@ -52,6 +54,8 @@ internal sealed class PageLoad(
     /// <param name="render">Renders the page. The document's responses answer only the reads of this call.</param>
     public async Task LoadCircuitAsync(Action render)
     {
+        // The router would request this only after its first render. The browser handles the calls in order.
+        _ = links.EnableNavigationInterceptionAsync();
         var traits = browser.ReadTraitsAsync();
         await LoadFeedsAsync();
         await traits;

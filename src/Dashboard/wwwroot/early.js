@@ -49,9 +49,18 @@
     }
   }
 
+  // On later pages, the router does this.
+  function focusHeading() {
+    const heading = document.querySelector('h1');
+    if (!heading || document.activeElement !== document.body) return;
+    heading.tabIndex = -1;
+    heading.focus({ preventScroll: true });
+  }
+
   function endLoading() {
     isReady = true;
     loading.abort();
+    focusHeading();
     for (const control of marked) control.ariaDisabled = null;
     for (const [id, field] of searches) {
       if (!edited.has(id)) continue;
@@ -65,11 +74,15 @@
     if (!frame) return;
     copySearches(frame);
     if (openDrawer?.isConnected === false) document.getElementById('sidebar').togglePopover(true);
+    if (frame.dataset.ready === 'true') {
+      endLoading();
+      return;
+    }
+
     for (const control of frame.querySelectorAll(waitingControls)) {
       control.ariaDisabled = 'true';
       marked.push(control);
     }
-    if (frame.dataset.ready === 'true') endLoading();
   }, loading.signal);
 
   listen('click', event => {
@@ -84,13 +97,7 @@
   listen('beforeinput', event => {
     if (waits(event.target)) refuse(event);
   });
-  listen('focusin', ({ target, relatedTarget }) => {
-    // The router moves the focus to the heading after its first render.
-    if (target.matches('h1')) {
-      relatedTarget?.focus({ preventScroll: true });
-      return;
-    }
-
+  listen('focusin', ({ target }) => {
     focusedSearch = target.matches(searchFields) ? target : undefined;
     if (focusedSearch) searches.set(target.dataset.testid, target);
   });

@@ -29,22 +29,31 @@ public partial class MainLayout(
         _moving?.Dispose();
     }
 
-    protected override async Task OnAfterRenderAsync(bool firstRender)
+    /// <summary>The circuit has usually read the identity by now, so its first render is ready for input.</summary>
+    protected override async Task OnInitializedAsync()
+    {
+        if (!RendererInfo.IsInteractive)
+        {
+            return;
+        }
+
+        user.Changed += OnUserChanged;
+        _moving = navigation.RegisterLocationChangingHandler(KeepFilters);
+        await user.StartAsync();
+        _ready = true;
+    }
+
+    protected override void OnAfterRender(bool firstRender)
     {
         if (!firstRender)
         {
             return;
         }
 
-        user.Changed += OnUserChanged;
         Tab.DrainAsync = () => InvokeAsync(() => { });
         others.Start();
         live.Start();
-        _moving = navigation.RegisterLocationChangingHandler(KeepFilters);
         ticker.Start();
-        await user.StartAsync();
-        _ready = true;
-        StateHasChanged();
     }
 
     private void OnUserChanged()
