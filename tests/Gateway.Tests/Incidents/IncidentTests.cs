@@ -47,6 +47,14 @@ public sealed class IncidentTests : IDisposable
         Assert.Equal(["incident.silenced", "incident.silence_deleted"], entries.Select(entry => entry.Event.Code));
         Assert.All(entries, entry => Assert.True(entry is { Actor: "admin", Relation: IncidentRelations.Incident }));
         Assert.Contains("planned", entries[0].Event.Message);
+
+        // 0.9.0 did not store the time of creation.
+        var undated = store.All.Single(stored => stored.Incident.Id == id).Incident with
+        {
+            Silences = [new(silence with { CreatedAt = null }, entries[1].Event.At, "admin")],
+        };
+        var events = IncidentSilence.EventsOf(undated, await admin.GetIncidentAsync(id), true, entries[1].Event.At);
+        Assert.Equal(["incident.silence_deleted"], events.Select(item => item.Code));
     }
 
     [Fact]

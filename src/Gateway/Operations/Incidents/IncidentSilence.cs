@@ -37,15 +37,13 @@ internal sealed record IncidentSilence(SilenceView Silence, DateTimeOffset? Dele
         var visible = all.Where(each => details.Alerts.Any(alert => AlertSilences.Matches(each.Silence, alert)));
         foreach (var (silence, deletedAt, deletedBy) in visible)
         {
-            var start = silence.CreatedAt ?? details.Incident.Start;
-            var began = Describe("incident.silenced", silence).With("until", CodedMessage.TimeArgument(silence.Until));
-            if (withReasons && silence.Reason is { } reason)
+            // A silence that 0.9.0 stored has no time of creation, so its start has no place in a timeline.
+            if (silence.CreatedAt is { } created)
             {
-                began = began.With("reason", reason);
+                yield return EventOf(DescribeStart(silence, withReasons), created, silence.By);
             }
 
-            yield return EventOf(began, start, silence.By);
-
+            var start = silence.CreatedAt ?? DateTimeOffset.MinValue;
             var isReplaced = all.Any(later => later.Silence.Id == silence.Id
                 && later.Silence.CreatedAt > start && later.Silence.CreatedAt < silence.Until);
             if (deletedAt is { } end)
@@ -57,6 +55,17 @@ internal sealed record IncidentSilence(SilenceView Silence, DateTimeOffset? Dele
                 yield return EventOf(Describe("incident.silence_expired", silence), silence.Until, null);
             }
         }
+    }
+
+    private static CodedMessage DescribeStart(SilenceView silence, bool withReason)
+    {
+        var began = Describe("incident.silenced", silence).With("until", CodedMessage.TimeArgument(silence.Until));
+        if (withReason && silence.Reason is { } reason)
+        {
+            return began.With("reason", reason);
+        }
+
+        return began;
     }
 
     private static CodedMessage Describe(string code, SilenceView silence) => CodedMessage.Of(
