@@ -23,13 +23,19 @@ public sealed partial class ClickThroughTests(Chromium browser, ITestOutputHelpe
     [InlineData(Team, 1280)]
     public Task Console_onALaptop_worksForATeam(string role, int width) => Console_worksWhenItIsUsed(role, width);
 
+    /// <summary>Each walk takes minutes. CI covers both widths as the administrator, who has every control.</summary>
     [BrowserTheory]
+    [Trait("Category", "Extended")]
     [InlineData(Team, 390)]
+    [InlineData("viewer", 1280)]
+    [InlineData("viewer", 390)]
+    public Task Console_worksForTheOtherRolesAndWidths(string role, int width) =>
+        Console_worksWhenItIsUsed(role, width);
+
+    [BrowserTheory]
     [InlineData(DataOnly, 1280)]
     [InlineData(AccessRoles.Admin, 1280)]
     [InlineData(AccessRoles.Admin, 390)]
-    [InlineData("viewer", 1280)]
-    [InlineData("viewer", 390)]
     public async Task Console_worksWhenItIsUsed(string role, int width)
     {
         await using var demo = await StartDemoAsync();
