@@ -84,12 +84,12 @@ public sealed class FormTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
         await Api.PutBlobAsync(Name, new MemoryStream("theirs"u8.ToArray()));
 
         Submit();
-        See("blob-replaces", "6");
+        See("blob-replaces", "with 6 B");
         SeeDisabled("confirm-submit");
         Check("blob-replace");
         await Api.PutBlobAsync(Name, new MemoryStream("their second"u8.ToArray()));
         Submit();
-        See("blob-replaces", "12");
+        See("blob-replaces", "with 12 B");
         SeeDisabled("confirm-submit");
 
         Check("blob-replace");
