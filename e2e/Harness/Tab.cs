@@ -19,7 +19,13 @@ internal sealed partial class Tab : IAsyncDisposable
     {
         _context = context;
         Page = page;
-        page.PageError += (_, error) => _faults.Enqueue($"{page.Url}: {error}");
+        page.PageError += (_, error) =>
+        {
+            if (!IsLateReply(error))
+            {
+                _faults.Enqueue($"{page.Url}: {error}");
+            }
+        };
     }
 
     public IPage Page { get; }
@@ -184,6 +190,17 @@ internal sealed partial class Tab : IAsyncDisposable
             Assert.True(faults.Length == 0, string.Join('\n', faults));
             Assert.False(broken, "The page shows that its circuit broke.");
         }
+    }
+
+    /// <summary>
+    /// A revocation, a sign-out or a cut network closes the connection while Blazor still answers a call of the
+    /// gateway. Blazor does not handle the failed send. The same error from a script of the console is a fault.
+    /// </summary>
+    private static bool IsLateReply(string error)
+    {
+        var lines = error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return error.Contains("Cannot send data if the connection is not in the 'Connected' State")
+            && lines.Skip(1).All(frame => frame.Contains("/_framework/blazor.web.js"));
     }
 
     /// <summary>A page that is closed without being left keeps its circuit on the gateway for 3 minutes, where it follows every live topic.</summary>
