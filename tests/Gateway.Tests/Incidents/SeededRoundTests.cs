@@ -140,7 +140,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     /// </summary>
     [Theory]
     [MemberData(nameof(DaySeeds))]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Extended")]
     public async Task EachFault_InThatDay_IsNotifiedInTime_AndResolvedAfterwards(int seed)
     {
         var random = new Random(seed);
