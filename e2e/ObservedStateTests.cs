@@ -196,7 +196,14 @@ public sealed class ObservedStateTests(Chromium browser)
     public async Task ReleasedNodes_workBesideThisVersion_andTheirLinksAreMeasured()
     {
         var released = await EarlierVersion.Release.BuildNodeAsync();
-        await using var cluster = await RelayedCluster.StartAsync(id => id == "n1" ? Paths.NodeAssembly : released);
+
+        // A founder of this version could begin at a log format that the released nodes do not support.
+        await using var cluster = await RelayedCluster.StartAsync(released);
+        await cluster.Gateway.Client.TransferLeadershipAsync("n2");
+        cluster.Kill("n1");
+        await cluster.UntilAsync(topology => topology.Nodes[0].Condition == NodeConditions.Down, "n1 is down");
+        await cluster.StartNodeAsync("n1");
+        await cluster.UntilAsync(topology => topology is { HealthyVoters: 3, FaultTolerance: 1 }, "n1 is upgraded");
         await cluster.Gateway.Client.TransferLeadershipAsync("n1");
 
         await cluster.UntilAsync(

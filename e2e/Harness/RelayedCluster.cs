@@ -37,13 +37,13 @@ internal sealed class RelayedCluster : IAsyncDisposable
 
     public Relay this[string from, string to] => _relays[(from, to)];
 
-    /// <param name="assemblyOf">The program of each node; null for this version.</param>
-    public static async Task<RelayedCluster> StartAsync(Func<string, string>? assemblyOf = null)
+    /// <param name="assembly">The program of the nodes; null for this version.</param>
+    public static async Task<RelayedCluster> StartAsync(string? assembly = null)
     {
         var cluster = new RelayedCluster();
         foreach (var id in Ids)
         {
-            await cluster.StartNodeAsync(id, assemblyOf?.Invoke(id));
+            await cluster.StartNodeAsync(id, assembly);
         }
 
         cluster.Gateway = await Gateway.StartAsync("--members", cluster.PeersOf(FromGateway));
