@@ -99,6 +99,18 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
         });
     }
 
+    private protected IRenderedComponent<T> FramedWith<T>(params (string Name, object? Value)[] parameters)
+        where T : IComponent => Framed<T>(builder =>
+    {
+        builder.OpenComponent<T>(0);
+        foreach (var (name, value) in parameters)
+        {
+            builder.AddComponentParameter(1, name, value);
+        }
+
+        builder.CloseComponent();
+    });
+
     private protected IRenderedComponent<T> Framed<T>(RenderFragment content)
         where T : IComponent
     {

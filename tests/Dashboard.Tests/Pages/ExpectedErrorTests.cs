@@ -91,7 +91,7 @@ public class ExpectedErrorTests : ConsoleContext
     public void Dialog_EditsAndRemovesThem(string typed, string[] expected)
     {
         _overrides = [OfQueue];
-        var page = Show<OverrideLine>(("Item", OfQueue));
+        var page = FramedWith<OverrideLine>(("Item", OfQueue));
         Assert.Equal("Bounced", Find(page, "override-expected-error").TextContent);
 
         Press(page, "override-edit");
@@ -105,7 +105,7 @@ public class ExpectedErrorTests : ConsoleContext
     public void Dialog_KeepsThoseThatAreHidden()
     {
         _overrides = [OfQueue with { ExpectedErrors = null, PayloadsHidden = PayloadPolicies.None }];
-        var page = Show<OverrideLine>(("Item", _overrides[0]));
+        var page = FramedWith<OverrideLine>(("Item", _overrides[0]));
         Assert.Contains("expected errors (hidden)", Find(page, "override").TextContent);
 
         Press(page, "override-edit");
@@ -119,7 +119,7 @@ public class ExpectedErrorTests : ConsoleContext
     public void Dialog_CarriesThemIntoAMoreSpecificOverride_WhoseDelayCanBeAWeek()
     {
         _overrides = [OfSystem];
-        var page = Show<OverrideDialog>(("Rule", Rule));
+        var page = FramedWith<OverrideDialog>(("Rule", Rule));
 
         Press(page, "override-add");
         Type(page, "override-subject", Queue);
@@ -139,15 +139,7 @@ public class ExpectedErrorTests : ConsoleContext
 
     private void AcceptWrites() => Gateway.Answer("PUT", Path, new AlertOverrideChange(OfQueue, [], 0, 0));
 
-    private IRenderedComponent<IncidentErrors> ShowError(string error) => Show<IncidentErrors>(
+    private IRenderedComponent<IncidentErrors> ShowError(string error) => FramedWith<IncidentErrors>(
         ("Problem", IncidentExamples.Alert(Rule, Queue).Problem),
         ("Groups", new JobErrorGroup[] { new("id", error, 2, null, null, "1") }));
-
-    private IRenderedComponent<T> Show<T>(params (string Name, object Value)[] parameters)
-        where T : IComponent => Framed<T>(builder =>
-    {
-        builder.OpenComponent<T>(0);
-        builder.AddMultipleAttributes(1, parameters.ToDictionary());
-        builder.CloseComponent();
-    });
 }

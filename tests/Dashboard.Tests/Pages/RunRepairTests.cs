@@ -68,13 +68,6 @@ public sealed class RunRepairTests : ConsoleContext
         Gateway.List(Routes.Runs, () => runs);
     }
 
-    private IRenderedComponent<RunRepairs> Show(int count, RecentFailures? wave) => Framed<RunRepairs>(builder =>
-    {
-        builder.OpenComponent<RunRepairs>(0);
-        builder.AddComponentParameter(1, nameof(RunRepairs.Name), "orders");
-        builder.AddComponentParameter(2, nameof(RunRepairs.Status), RunStatuses.Failed);
-        builder.AddComponentParameter(3, nameof(RunRepairs.Count), count);
-        builder.AddComponentParameter(4, nameof(RunRepairs.Wave), wave);
-        builder.CloseComponent();
-    });
+    private IRenderedComponent<RunRepairs> Show(int count, RecentFailures? wave) =>
+        FramedWith<RunRepairs>(("Name", "orders"), ("Status", RunStatuses.Failed), ("Count", count), ("Wave", wave));
 }
